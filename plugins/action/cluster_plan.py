@@ -14,18 +14,20 @@ from typing import Any
 from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.utils.vars import load_extra_vars
-from ansible.vars.hostvars import HostVarsVars
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
@@ -44,7 +46,7 @@ OF_ALL_HOSTS = ("groups", "living", "planned")
 
 def _differ(value: Any, other: Any) -> bool:
     try:
-        return bool(value != other)
+        return value is not other and bool(excess(value) or value != other)
     except AnsibleError:  # they are encrypted, and there is no password; the plan says so
         return False
 
@@ -92,6 +94,9 @@ class ActionModule(ControllerAction):
         written = ({name: value for name, value in variables.items() if name not in OF_ALL_HOSTS} for variables in raw.values())
         others = {name: meant for variables in written for name, meant in unread(variables, on_command_line, procedure.words).items()}
         run = task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()
+        words = resolved(task_vars, (word for word in procedure.words if word in task_vars), bounded(self._templar))
+        if oversized := [Problem(word, *value.fault) for word, value in words.items() if isinstance(value, Oversized)]:
+            raise RefusedPlan(oversized, procedure)
         return Request(
             groups=groups,
             etcd_hosts=etcd_hosts,
@@ -105,10 +110,7 @@ class ActionModule(ControllerAction):
             cluster=living,
             procedure=procedure,
             said=on_command_line,
-            words={
-                word: _word(procedure, word, plain(value))
-                for word, value in resolved(task_vars, (word for word in procedure.words if word in task_vars), self._templar.template).items()
-            },
+            words={word: _word(procedure, word, plain(value)) for word, value in words.items()},
             own_run=own,
             online=arguments["online"],
             lease_verdict=judge(living["lease"]["run"], own) if living and living.get("lease") else "unknown",
@@ -116,10 +118,10 @@ class ActionModule(ControllerAction):
         )
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        request = self._request(arguments, task_vars)
-        procedure, hosts = request.procedure, request.hosts
         files = ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text), constants.DEFAULT_LOCAL_TMP)
         try:
+            request = self._request(arguments, task_vars)
+            procedure, hosts = request.procedure, request.hosts
             request = prepared(request, files)
             plan = make_plan(request)
             rules = read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
@@ -153,8 +155,9 @@ class ActionModule(ControllerAction):
 
     def _text(self, path: str) -> str:
         try:
+            regular(path, INPUT)
             return str(self._loader.get_text_file_contents(path))
-        except AnsibleError:
+        except (AnsibleError, OSError):
             return ""
 
     def _variables(self, hosts: dict[str, dict[str, Any]], task_vars: dict[str, Any], others: Collection[str]) -> dict[str, dict[str, Any]]:
@@ -163,9 +166,9 @@ class ActionModule(ControllerAction):
         # What the play itself sets, hostvars does not show; it counts for all hosts.
         raw = hostvars.raw_get(task_vars["inventory_hostname"])
         set_by_play = [name for name in task_vars if name.startswith(PREFIX) and (name not in raw or _differ(task_vars[name], raw[name]))]
-        by_play = resolved(task_vars, set_by_play, self._templar.template)
+        by_play = resolved(task_vars, set_by_play, bounded(self._templar))
         # A value may be that of another host, such as "{{ hostvars['lb1'].ansible_host }}", which Ansible's own view of a host does not know.
-        seen = {host: HostVarsVars({**own, "hostvars": hostvars}, loader=self._loader, host=host) for host, own in hosts.items()}
+        seen = {host: self._templar.copy_with_new_env(available_variables={**own, "hostvars": hostvars}) for host, own in hosts.items()}
         further = ("ansible_host", "ansible_port", "ip", *others)
-        read = {host: [name for name in own if name.startswith(PREFIX) or name in further] for host, own in seen.items()}
-        return {host: {**resolved(own, read[host]), **by_play} for host, own in seen.items()}
+        read = {host: [name for name in own if name.startswith(PREFIX) or name in further] for host, own in hosts.items()}
+        return {host: {**resolved(own, read[host], bounded(seen[host])), **by_play} for host, own in hosts.items()}
