@@ -87,7 +87,7 @@ STORED = {
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/25-quorum-kubeadm-heartbeat.conf", "the kubelet's settings for `cluster_node_loss_budget`"),
         Stored(f"{SYSTEMD}/cri*-.scope.d/quorum-shutdown.conf", "keeps containers running during an orderly shutdown"),
-        Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),
+        Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf etc/sysctl.d/zzzz-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),
         Stored("etc/NetworkManager/conf.d/90-quorum-kubeadm.conf", "keeps NetworkManager off the pods' interfaces"),
         Stored("etc/systemd/network/05-quorum-kubeadm.network etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf", "the same for systemd-networkd"),
         Stored(f"{NEEDRESTART} {UNATTENDED_UPGRADES}", "keep system updates from restarting daemons"),

@@ -39,7 +39,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.c
     check_leases,
     check_static_pods,
     check_validity,
-    warn_of_files,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import check_forwarding, warn_of_forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import _eviction_warnings, _input_warnings, check_variables
@@ -312,7 +311,6 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += warn_of_stale_caches(situation)
     warnings += dns_and_api.warn_of_dns_and_api(situation)
     warnings += warn_of_nodes(situation)
-    warnings += warn_of_files(situation)
     warnings += warn_of_authorities(situation)
     warnings += warn_of_manifests(situation)
     warnings += machine_checks.warnings_of_machines(situation)
