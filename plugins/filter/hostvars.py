@@ -12,16 +12,19 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import gone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
 
 def serving(
     hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], facts_variable: str = "found", elsewhere: Iterable[Mapping[str, Any]] = ()
 ) -> list[str]:
-    """The hosts of which the registered result of node_info says api_ready; last those with damaged files, such as admin.conf."""
+    """The hosts of which the registered result of node_info says api_ready; last those with damaged files, such as admin.conf, and clones."""
     results = {host: stored(hostvars, host, facts_variable) or {} for host in hosts} | {str(result["item"]): result for result in elsewhere}
     ready = {host: result["node"] for host, result in results.items() if result.get("node", {}).get("api_ready", False)}
-    return sorted(ready, key=lambda host: any(fault["needed"] for fault in (ready[host].get("damage", {}).get("files") or {}).get("faults", ())))
+    faults = {host: (node.get("damage", {}).get("files") or {}).get("faults", ()) for host, node in ready.items()}
+    # A clone has asked the API server at its original's address.
+    return sorted(ready, key=lambda host: (bool(gone(ready[host])), any(fault["needed"] for fault in faults[host])))
 
 
 def node_names(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], elsewhere: Iterable[Mapping[str, Any]] = ()) -> list[str]:

@@ -408,6 +408,10 @@ node:
       type: list
       elements: str
       sample: [haproxy.service, keepalived.service]
+    proxy_authorities:
+      description: The CAs of the API servers that the HAProxy of P(quorum.kubeadm.haproxy#role) trusts, PEM.
+      returned: if there are any
+      type: str
     expiring_keys:
       description: The keys of the repositories of Kubernetes and containerd that have expired, or will within 30 days.
       type: list
@@ -911,6 +915,7 @@ def node(
         "packages_interrupted": is_interrupted(root),
         "firewall": firewall.left(root),
         "own_proxies": own_proxies(root),
+        **({"proxy_authorities": trusted} if (trusted := text_if_readable(root / "etc/haproxy/kubernetes-ca.crt")) else {}),
         **({"forwarder": forwarder, "forwarder_rules": has_rules(runner)} if (forwarder := read_forwarder(root)) else {}),
         "expiring_keys": keys.result(),
         "exempt_daemons": daemons.exempt(root),

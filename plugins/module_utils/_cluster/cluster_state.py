@@ -41,7 +41,10 @@ class Taint(TypedDict):
 
 
 class Node(TypedDict):
-    """A node as the cluster knows it: `version` is the kubelet's, `runtime` the container runtime's name and version, `annotations` are ours alone."""
+    """A node as the cluster knows it: `version` is the kubelet's, `runtime` the container runtime's name and version, `annotations` are ours alone.
+
+    `machine` has the `machine_id` and the `product_uuid` that its kubelet reports.
+    """
 
     name: str
     ready: bool
@@ -49,6 +52,7 @@ class Node(TypedDict):
     control_plane: bool
     version: str
     runtime: str
+    machine: dict[str, str]
     addresses: list[str]
     pod_cidrs: list[str]
     labels: dict[str, str]
@@ -139,6 +143,7 @@ def parse_node(node: Mapping[str, Any]) -> Node:
         control_plane=CONTROL_PLANE_LABEL in metadata.get("labels", {}),
         version=status.get("nodeInfo", {}).get("kubeletVersion", "").lstrip("v"),
         runtime=status.get("nodeInfo", {}).get("containerRuntimeVersion", ""),
+        machine={name: status.get("nodeInfo", {}).get(key, "").lower() for name, key in (("machine_id", "machineID"), ("product_uuid", "systemUUID"))},
         addresses=[one["address"] for one in status.get("addresses", []) if one["type"] == "InternalIP"],
         pod_cidrs=list(spec.get("podCIDRs", [])),
         labels=dict(metadata.get("labels", {})),

@@ -20,20 +20,25 @@ def in_files(found: Mapping[str, Any] | None) -> list[str]:
     flags = dict(_read(found).get("flags", {}))
     # By itself, an advertised address on no interface is no evidence: it may be a virtual IP, or the host may be behind NAT.
     if found:
-        flags[ADVERTISED] = [address for address in flags.get(ADVERTISED, ()) if address in _own(found)]
+        flags[ADVERTISED] = [address for address in flags.get(ADVERTISED, ()) if address in on_interfaces(found)]
     return list(dict.fromkeys(address for addresses in flags.values() for address in addresses))
 
 
-def _own(found: Mapping[str, Any]) -> set[str]:
+def on_interfaces(found: Mapping[str, Any]) -> set[str]:
     return {one["address"] for interface in found.get("interfaces", ()) for one in interface["addresses"]}
 
 
 def gone(found: Mapping[str, Any] | None) -> list[str]:
     """The addresses in its files that are on none of its interfaces."""
-    own = _own(found) if found and _read(found) else set()
+    own = on_interfaces(found) if found and _read(found) else set()
     return [address for address in in_files(found) if address not in own] if own else []
 
 
+def moved_from(found: Mapping[str, Any] | None) -> list[str]:
+    """Those that an unfinished move has taken out of its files."""
+    return list(_read(found).get("former", ()))
+
+
 def former(found: Mapping[str, Any] | None) -> list[str]:
-    """Those that are gone, and those that an unfinished move has taken out of its files."""
-    return list(dict.fromkeys([*gone(found), *_read(found).get("former", ())]))
+    """Those that are gone, and those that it is moving from."""
+    return list(dict.fromkeys([*gone(found), *moved_from(found)]))

@@ -167,10 +167,14 @@ class Host:
         return next((address for address in (*self.known_addresses, *own) if address in own), None)
 
 
-def _node_name(host: str, found: Node | None, cluster: Cluster | None) -> str:
+def name_in_files(found: Node | None) -> str | None:
+    """The name of a Node or of a dedicated etcd member."""
+    return (found["node_name"] or _etcd_facts(found)["name"]) if found else None
+
+
+def node_name(host: str, found: Node | None, cluster: Cluster | None) -> str:
     """A member keeps its name; an inventory that names hosts by their addresses leaves the host's own name, which the cluster knows of one that is silent."""
-    own = (found["node_name"] or _etcd_facts(found)["name"]) if found else None
-    if own:
+    if own := name_in_files(found):
         return own
     if as_address(host) is None:
         return host
@@ -229,7 +233,7 @@ def _kept_address(host: str, request: Request, machine: Machine) -> Choice | Non
     if found and runs_pods(found) and former_addresses.former(found):
         for main in _candidates(*((one, address_choice.JOINED) for one in former_addresses.in_files(found))):
             return Choice(*main) if main.address in machine.networks else address_choice.choose_successor(machine, main.address)
-    recorded = _recorded(_node_name(host, found, request.cluster), request.cluster)
+    recorded = _recorded(node_name(host, found, request.cluster), request.cluster)
     if host in request.etcd_hosts:
         listed = [address for member in members_of(request) if member["name"] == host for address in peer_addresses(member)]
         own = _candidates((_etcd_facts(found)["address"], address_choice.JOINED)) if found else _candidates(*((one, address_choice.RECORD) for one in listed))
@@ -284,7 +288,7 @@ def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Addre
         found, choice = request.found.get(host), addresses[host]
         control_plane, worker = host in request.groups.control_planes, host in request.groups.workers
         also_worker = control_plane and worker and "taints" not in inputs[host].kubeadm_node_config.get("nodeRegistration", {})
-        name = _node_name(host, found, request.cluster)
+        name = node_name(host, found, request.cluster)
         known = [*recorded.get(name, ()), str(request.variables.get(host, {}).get("ansible_host"))]
         hosts.append(
             Host(

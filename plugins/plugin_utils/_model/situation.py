@@ -36,6 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
     resolve_hosts,
     was_removed,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.copies import copies, without_copied_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families, virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings, proxy_timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
@@ -64,6 +65,8 @@ class Situation:
     """The nodes that this run takes out of the cluster. All else is about the cluster without them, also the groups of the request."""
     inventory: Groups = Groups((), (), ())
     """The groups with them."""
+    copies: dict[str, str] = field(default_factory=dict)
+    """The hosts that have the files of another machine, each with that one's name in the cluster. They are planned as no members."""
 
     @cached_property
     def unread(self) -> dict[str, str]:
@@ -473,6 +476,8 @@ class Situation:
 def look(request: Request, inputs: Inputs) -> Situation:
     """Bring together what is wanted and what there is; takes at least one control plane."""
     vips, family = virtual_ips(inputs.cluster), families(inputs.cluster)[0]
+    originals = copies(request)
+    request = without_copied_names(request, originals)
     hosts = resolve_hosts(request, inputs.hosts, vips.get(family, next(iter(vips.values()), None)), family)
     # From here on, a host of both groups is a control plane only.
     inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
@@ -482,6 +487,7 @@ def look(request: Request, inputs: Inputs) -> Situation:
     if request.procedure.walks and request.cluster:
         # Who has left the cluster, or has not joined it yet, is neither worked on nor asked for anything.
         gone |= {host.host for host in hosts if (host.node or host.etcd_only) and host.state == "clean" and not host.in_service}
+        gone |= {host for host in originals if host not in request.run}
         gone |= {host.host for host in hosts if not host.in_run and was_removed(host, request)}
     staying = [host for host in hosts if host.host not in gone]
     # Without a control plane that belongs to it, there is no cluster to be planned. The checks say so.
@@ -497,4 +503,5 @@ def look(request: Request, inputs: Inputs) -> Situation:
         course=set_course(hosts, request.procedure, request.cluster, request.restoration.snapshot if request.restoration else None),
         leaving=leaving,
         inventory=inventory,
+        copies=originals,
     )

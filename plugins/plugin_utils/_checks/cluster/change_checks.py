@@ -15,9 +15,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
@@ -74,6 +75,28 @@ def _changed_endpoint(situation: Situation, endpoint: str | None) -> Iterator[Pr
         yield Problem("cluster_endpoint_name", wrong, f"write the cluster's value, {write}; or {change}: every kubeconfig contains them")
 
 
+def _further_addresses(host: Host) -> list[Address]:
+    """Those that are in the network of another of its addresses."""
+    own = [(address, network) for _name, address, network in host.networks() if not address.is_loopback]
+    return [one for one, _network in own if one != host.address and any(one in network for other, network in own if other != one)]
+
+
+def _dropped_address(situation: Situation) -> Iterator[Problem]:
+    """Kubelets, pods and clients are connected to the virtual IP. One that nobody has, or that is in no network of its holder, serves none of them."""
+    aspects, wanted = situation.request.procedure.aspects, situation.endpoint_address if situation.endpoint_type.floating else None
+    if not aspects.isdisjoint({"diagnosing", "new endpoint"}) or situation.with_old_endpoint or not (situation.proxies and situation.course.serving):
+        return
+    if not situation.has_endpoint_already or {"cluster_endpoint_address", "cluster_endpoint_type"} & situation.refused_inputs:
+        return
+    hosts = [(host, host.found) for host in (*situation.hosts.values(), *situation.leaving) if host.found]
+    used = {as_address(one) for host, found in hosts if host.state in MEMBER_STATES and found["resolved"] for one in found["resolved"]["hosts_file"]}
+    held = [one for host, found in hosts if "keepalived.service" in found["own_proxies"] for one in _further_addresses(host)]
+    for old in dict.fromkeys(one for one in held if one in used and one != wanted):
+        subject, given = ("cluster_endpoint_address", wanted) if wanted else ("cluster_endpoint_type", situation.inputs.endpoint_type)
+        write = f"write {old if wanted else 'vip'}; or run `ansible-playbook quorum.kubeadm.change_endpoint`, which keeps the address until no node uses it"
+        yield Problem(subject, f"is {given}, but the nodes use the virtual IP {old}", write)
+
+
 def check_changes(situation: Situation) -> Iterator[Problem]:
     """What can never change on an existing cluster; what another procedure applies is no problem, and drift tells of it."""
     living, inputs = situation.request.cluster, situation.inputs
@@ -91,6 +114,7 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
     }
     if not (diagnosing and situation.with_old_endpoint):
         yield from _changed_endpoint(situation, living["endpoint"])
+    yield from _dropped_address(situation)
     for name, (wanted, there, reason) in given.items():
         if wanted != there and name not in situation.refused_inputs:
             write = "write the cluster's value" if there else f"write {name}: []"

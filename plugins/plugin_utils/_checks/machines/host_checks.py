@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import is_dns_name
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped, name_in_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import lost_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -65,15 +65,35 @@ def check_systems(situation: Situation) -> Iterator[Problem]:
                 yield Problem(host.host, wrong, f"use a machine with {' or '.join(ARCHITECTURES)}")
 
 
+def _copies(situation: Situation) -> Iterator[Problem]:
+    request = situation.request
+    # `site` resets what a join has left, and nothing that may have somebody's data.
+    wiped = {host.host for host in request.procedure.resets(situation) if not request.procedure.gives_steps}
+    staying = [host for host in situation.copies if host in request.run and host not in wiped]
+    # One copy would keep another from being removed.
+    command = remove_command([host for host in situation.copies if host in request.run])
+    for host in staying:
+        yield Problem(
+            host,
+            f"is a copy of {situation.copies[host]}: its files have that name, which belongs to another machine",
+            f"run `{command}`, which resets the copy and leaves {situation.copies[host]} alone; `ansible-playbook quorum.kubeadm.site` then joins it "
+            "under its own name. While no API server answers, exclude the copy with --limit",
+        )
+
+
 def check_names(situation: Situation) -> Iterator[Problem]:
+    yield from _copies(situation)
     for host in situation.with_kubelet:
         if len(host.name) > 63 or not is_dns_name(host.name):
             wrong = "cannot be the name of a node" if host.name == host.host else f"{host.name!r} cannot be the name of a node"
             yield Problem(host.host, wrong, "use at most 63 lower-case letters, digits, dashes and dots in the inventory")
         if host.name == situation.inputs.endpoint_name and not situation.endpoint_is_owners:
             yield Problem("cluster_endpoint_name", f"{host.name} is the name of a node", "write another name")
-    for name, hosts in grouped(situation.with_kubelet, lambda host: host.name).items():
+    named = {host.host: host for host in (*situation.with_kubelet, *situation.leaving)}
+    for name, hosts in grouped(named.values(), lambda host: host.name).items():
         # Of a name that every machine has for itself, machine_checks says more.
         if len(hosts) > 1 and not is_loopback_name(name):
             write = "give each a unique name with `hostnamectl hostname`, or in the inventory, with the address in ansible_host"
+            if any(name_in_files(named[host].found) for host in hosts if host != name):
+                write = "correct ansible_host if it leads to the wrong machine; on a copy of the node, run `kubeadm reset --skip-phases=remove-etcd-member`"
             yield Problem(listed(hosts), f"have the same name {name}", write)

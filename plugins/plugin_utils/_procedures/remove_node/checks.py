@@ -12,7 +12,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve, name_in_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.copies import Records
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.services import foreign_service
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts, floating_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -48,14 +50,44 @@ def check_removed_hosts(situation: Situation) -> Iterator[Problem]:
             f"{verb(dead, 'does', 'do')} not answer, and this run excludes all who could tell whether {verb(dead, 'it is', 'they are')} dead",
             "run without --limit",
         )
+
+
+def _other_cluster(host: Host, situation: Situation) -> Iterator[Problem]:
+    related = lineage(situation.course.ca_hash, situation.request.found.values())
+    if situation.course.initialise:
+        return
+    if host.state not in (None, "clean") and host.ca_hash not in (None, *related):
+        yield Problem(
+            host.host,
+            f"belongs to another cluster ({shortened(host.ca_hash)}, not {shortened(situation.course.ca_hash)})",
+            "remove it by the inventory of that cluster",
+        )
+    elif what := foreign_service(host, situation.control_planes, related):
+        write = f"correct ansible_host; if that cluster is gone, run `ansible-playbook quorum.kubeadm.reset --limit {host.host}`"
+        yield Problem(host.host, f"has the {what} of another cluster", write)
+
+
+def _other_machine(host: Host, situation: Situation, records: Records) -> Iterator[Problem]:
+    """The steps work on a machine, a Node and an etcd member, which must all be the one that is named."""
+    if host.found is None:
+        return
+    removed, where = situation.request.removed, listed(records.addresses(host.name))
+    if host.host != host.name and host.host in removed and host.host in records:
+        yield Problem(host.host, f"is the machine of {host.name}, and the cluster has another node named {host.host}", f"correct ansible_host of {host.host}")
+    elif records.may_run_elsewhere(host.name, host.found):
+        wrong = f"is at {host.address}, and {host.name} of the cluster runs at {where}"
+        if not name_in_files(host.found) or records.runs_elsewhere(host.name, host.found):
+            write = f"to remove {host.name}, write that address into ansible_host, or switch that machine off and wait a minute"
+            yield Problem(host.host, f"{wrong} on another machine", f"{write}; to reset this one, give it another name in the inventory")
+        elif host.name not in removed:
+            write = f"if only its address has changed, run `{remove_command([host.name])}`; if it is a copy, add {host.name} to the inventory"
+            yield Problem(host.host, wrong, write)
+
+
+def check_identities(situation: Situation) -> Iterator[Problem]:
+    records = Records(situation.request)
     for host in situation.leaving:
-        related = lineage(situation.course.ca_hash, situation.request.found.values())
-        if host.state not in (None, "clean") and host.ca_hash not in (None, *related) and not situation.course.initialise:
-            yield Problem(
-                host.host,
-                f"belongs to another cluster ({shortened(host.ca_hash)}, not {shortened(situation.course.ca_hash)})",
-                "remove it by the inventory of that cluster",
-            )
+        yield from list(_other_cluster(host, situation)) or _other_machine(host, situation, records)
 
 
 def check_last_control_plane(situation: Situation) -> Iterator[Problem]:

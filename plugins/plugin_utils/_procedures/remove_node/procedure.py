@@ -31,6 +31,7 @@ REMOVE_NODE = Procedure(
     checks=(
         checks.check_removed_names,
         checks.check_removed_hosts,
+        checks.check_identities,
         checks.check_last_control_plane,
         checks.check_last_etcd_host,
         checks.check_quorum,

@@ -34,7 +34,8 @@ def note(host: Host) -> str:
 
 
 def notes(situation: Situation) -> dict[str, str]:
-    return {host.host: note(host) for host in situation.leaving if note(host)}
+    of_copies = {host: f"is a copy of {name}, which is left alone" for host, name in situation.copies.items()}
+    return {host.host: text for host in situation.leaving if (text := of_copies.get(host.host) or note(host))}
 
 
 def summary(situation: Situation) -> list[str]:

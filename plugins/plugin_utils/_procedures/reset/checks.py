@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import identities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import identities, lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.services import foreign_service
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -35,15 +36,22 @@ def check_reset(situation: Situation) -> Iterator[Problem]:
         )
     if living and living["reachable"] and living["name"] not in (None, name):
         yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")
-    clusters = grouped((host for host in situation.nodes if host.ca_hash), lambda host: host.ca_hash)
+    # Also a proxy or an etcd host may turn out to be a node.
+    clusters = grouped((host for host in situation.hosts.values() if host.ca_hash), lambda host: host.ca_hash)
     cluster_of = identities(situation.request.found.values())
-    here = {cluster_of(host.ca_hash) for host in situation.nodes if host.in_run}
+    here = {cluster_of(host.ca_hash) for host in situation.hosts.values() if host.in_run}
     if len(here - {None}) > 1:
         wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
         yield Problem(
             listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
         )
-    staying = [host.host for host in situation.nodes if not host.in_run and cluster_of(host.ca_hash) in here - {None}]
+    members = [host for host in situation.control_planes if host.in_run and host.ca_hash]
+    related = lineage(members[0].ca_hash, situation.request.found.values()) if members else set()
+    for host in situation.hosts.values():
+        if host.in_run and (what := foreign_service(host, members, related)):
+            write = f"correct ansible_host, or exclude it with --limit 'all:!{host.host}'; if that cluster is gone too, reset it with --limit {host.host}"
+            yield Problem(host.host, f"has the {what} of another cluster", write)
+    staying = [host.host for host in situation.nodes if not host.in_run and cluster_of(host.ca_hash) in here - {None} and host.host not in situation.copies]
     # A control plane and its dedicated etcd have the same CA for etcd.
     of_etcd = {cluster_of(host.etcd["ca_hash"]) for host in situation.hosts.values() if host.in_run and situation.etcd.dedicated} - {None}
     staying += [host.host for host in situation.hosts.values() if not host.in_run and cluster_of(host.etcd["ca_hash"]) in of_etcd]

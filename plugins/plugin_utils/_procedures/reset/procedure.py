@@ -18,7 +18,7 @@ RESET = Procedure(
     switches=("remove_packages",),
     checks=(check_words, checks.check_reset),
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
-    resets=lambda situation: [host for host in situation.nodes if host.in_run],
+    resets=lambda situation: [host for host in situation.hosts.values() if host.in_run],
     warnings=checks.warnings,
     closing=summary.closing,
 )
