@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any
 
 from ansible import constants
@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
 
 PAUSE = 3
+KEYS = "cluster_encryption_keys"
 
 
 class ActionModule(ControllerAction):
@@ -34,6 +35,12 @@ class ActionModule(ControllerAction):
         hostvars, last, now = task_vars["hostvars"], plain(task_vars.get("__round", {})), time.monotonic()
         cluster = task_vars["living"].get("cluster", {})
         facts = gathered(task_vars["planned"]["plan"], cluster, task_vars, lambda host: (stored(hostvars, host, "found"), stored(hostvars, host, "ports")))
+        surveyor, keys = task_vars["planned"]["plan"]["repair"].get("surveyor"), resolved(task_vars, {KEYS} & set(task_vars)).get(KEYS)
+        facts = replace(
+            facts,
+            encrypted=plain((stored(hostvars, surveyor, "__encrypted") or {}).get("groups", [])) if surveyor else [],
+            key_names=[str(key.get("name")) for key in keys if isinstance(key, Mapping)] if isinstance(keys, list) else [],
+        )
         causes = diagnose(facts)
         causes += list(rounds.unexplained(facts, causes))
         history = rounds.History(**last.get("history", {"since": now}))

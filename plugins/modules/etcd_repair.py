@@ -23,10 +23,11 @@ options:
       - V(rebuild) replaces the member by a learner, and promotes that.
       - V(continue) makes a new cluster of the member's data.
       - V(make_room) compacts, defragments all members, and clears the alarm NOSPACE.
+      - V(raise_quota) restarts the member with O(quota).
       - V(disarm) clears the alarm CORRUPT.
       - V(resume) starts an API server that waits in the kubelet's back-off. V(restart) also ends one that runs, to empty its caches.
     type: str
-    choices: [rebuild, continue, make_room, disarm, resume, restart]
+    choices: [rebuild, continue, make_room, raise_quota, disarm, resume, restart]
     required: true
   peers:
     description: For V(rebuild), the client URLs of the other members that have a quorum.
@@ -51,6 +52,11 @@ options:
     type: list
     elements: str
     default: []
+  quota:
+    description: For V(raise_quota), the bytes that the database may take.
+    type: int
+    default: 0
+    version_added: 0.25.0
   timeout:
     description: Seconds that etcd may take to copy or defragment its database.
     type: float
@@ -112,6 +118,8 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, warn: Call
         kept, problem = remedies.rebuild(own, params["peers"], params["damaged"], params["disarm"], deadline, runner, root)
     elif remedy == "continue":
         kept, problem = remedies.continue_alone(own, params["cluster"], params["gone"], deadline, runner, root)
+    elif remedy == "raise_quota":
+        space.raise_quota(own, params["quota"], runner, root)
     elif remedy == "make_room":
         if warning := space.make_room(own, root, params["timeout"]):
             warn(warning)
@@ -127,12 +135,13 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            "remedy": {"type": "str", "choices": ["rebuild", "continue", "make_room", "disarm", "resume", "restart"], "required": True},
+            "remedy": {"type": "str", "choices": ["rebuild", "continue", "make_room", "raise_quota", "disarm", "resume", "restart"], "required": True},
             "peers": {"type": "list", "elements": "str", "default": []},
             "damaged": {"type": "list", "elements": "str", "default": []},
             "disarm": {"type": "bool", "default": False},
             "cluster": {"type": "str", "default": ""},
             "gone": {"type": "list", "elements": "str", "default": []},
+            "quota": {"type": "int", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
         supports_check_mode=True,

@@ -27,6 +27,10 @@ options:
     type: list
     elements: str
     default: []
+  corefile:
+    description: The Corefile of the deleted ConfigMap, in base64. Without it, kubeadm's is used.
+    type: str
+    version_added: 0.25.0
   version:
     description: The Kubernetes version that the cluster runs.
     type: str
@@ -48,6 +52,7 @@ created:
   elements: str
 """
 
+import base64
 from contextlib import nullcontext
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -79,6 +84,8 @@ def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path =
         if KUBEADM_CONFIG in absent or PROXY_CONFIG in absent:
             remedy.require_same_endpoint(described(params), root)
         objects = remedy.render(absent, described(params), version, work, run, kubectl, root)
+        if params.get("corefile"):
+            objects = remedy.with_corefile(objects, base64.b64decode(params["corefile"]).decode())
         changed = bool(objects or exemptions.set_condition(kubectl, "", True).changed) if check_mode else remedy.restore(kubectl, objects, root)
     return {"changed": changed, "created": absent}
 
@@ -89,6 +96,7 @@ def main() -> None:
         argument_spec={
             **ARGUMENTS,
             "objects": {"type": "list", "elements": "str", "default": []},
+            "corefile": {"type": "str", "no_log": True},
             "version": {"type": "str", "required": True},
             "timeout": {"type": "float", "default": 300},
         },

@@ -50,12 +50,6 @@ def revision(machine):
     return int(client.etcd("maintenance/status", {}, machine)["header"]["revision"])
 
 
-def run_with(machine, manifest):
-    before = machine.running("etcd")
-    machine.shell(f"umask 077; cat > /etc/kubernetes/etcd.new; mv /etc/kubernetes/etcd.new {MANIFEST}", stdin=manifest)
-    wait_for("etcd with other flags", lambda: machine.running("etcd") not in ([], before) and revision(machine), seconds=120)
-
-
 def kill_when_changed(run, machine, probe):
     """Kill the controller and the module as soon as a command prints something else. The machine itself watches, since the moment is short."""
     script = f"""
@@ -81,7 +75,7 @@ def test_a_full_database_and_a_torn_member_at_once(cluster):
     with repair.nothing_lost():
         # Without a quota first, so that live data exceeds it.
         CP1.python((FILES / "fill_etcd.py").read_text(), quota, seconds=300)
-        run_with(CP1, manifest.replace("    - --name=", f"    - --quota-backend-bytes={quota << 20}\n    - --name="))
+        repair.run_etcd_with(CP1, manifest.replace("    - --name=", f"    - --quota-backend-bytes={quota << 20}\n    - --name="))
         with pytest.raises(CommandFailed):
             client.etcd("kv/put", {"key": encoded("filler/more")}, CP1)
         wait_for("NOSPACE", alarms, seconds=30)
@@ -99,7 +93,7 @@ def test_a_full_database_and_a_torn_member_at_once(cluster):
         repair.repaired(cluster, f"^Repaired.* cp3: ({DAMAGED}|the rebuild .* was interrupted)")
     assert rebuilt(before, CP1) == {"cp3"}
     assert "100000" in CP3.shell(f"stat --format=%s {DATA}/before-repair-*/member/snap/db").split()
-    run_with(CP1, manifest)
+    repair.run_etcd_with(CP1, manifest)
 
 
 @repair.NEEDS
@@ -153,7 +147,7 @@ def test_a_member_that_has_started_another_cluster_returns(cluster):
     before = voters(CP2)
     # As the first member of a restored cluster: it knows of no other, and its flags lead to another ID.
     birth = f"    - --initial-cluster=cp1=https://{CP1.address}:2380\n    - --initial-cluster-token={uuid.uuid4()}\n"
-    run_with(CP1, re.sub(r"(    - --initial-cluster.*\n)+", birth, CP1.read(MANIFEST)))
+    repair.run_etcd_with(CP1, re.sub(r"(    - --initial-cluster.*\n)+", birth, CP1.read(MANIFEST)))
     # A kubelet that asks the API server of an empty cluster stops its pods, whatever the remedy.
     with repair.nothing_lost(nodes=()):
         crash(CP1, WIPE)

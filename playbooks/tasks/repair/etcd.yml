@@ -7,6 +7,7 @@
     disarm: "{{ step.options.disarm | default(omit) }}"
     cluster: "{{ step.options.cluster | default(omit) }}"
     gone: "{{ step.options.gone | default(omit) }}"
+    quota: "{{ step.options.quota | default(omit) }}"
   when: inventory_hostname == step.host
   register: __repair_etcd
 

@@ -21,11 +21,16 @@
   no_log: true
   register: __repair_files_offered
 
+- name: Read the keys that no peer has from an archive
+  ansible.builtin.import_tasks: archive.yml
+  vars:
+    __archive_wanted: "{{ step[inventory_hostname].archive | default({}) }}"
+
 - name: Replace the damaged files and start the stopped components
   quorum.kubeadm.repair_files:
     state: written
     work: "{{ step[inventory_hostname] }}"
-    offers: "{{ __repair_files_offered.results | default([]) | map(attribute='offer') | list }}"
+    offers: "{{ (__repair_files_offered.results | default([]) + [__repair_archived]) | selectattr('offer', 'defined') | map(attribute='offer') | list }}"
     documents: >-
       {{ (node.files + plan.encryption.described | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true))) | to_json | b64encode
       if step[inventory_hostname].described else omit }}

@@ -2,6 +2,12 @@
 - name: Test the ports
   ansible.builtin.import_tasks: ../verify/ports.yml
 
+- name: Count the encrypted objects in etcd
+  quorum.kubeadm.repair_encryption:
+    state: counted
+  when: inventory_hostname == plan.repair.surveyor
+  register: __encrypted
+
 - name: Diagnose the cluster
   quorum.kubeadm.cluster_repair:
   run_once: true

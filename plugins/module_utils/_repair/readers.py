@@ -16,12 +16,14 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, address, kernel, machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import reader as etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import corefile
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader as objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import reader as files
 
 READERS: dict[str, Callable[[Path, bool], Any]] = {
     "activity": activity.read,
     "address": address.read,
+    "corefile": corefile.read,
     "etcd": etcd.read,
     "kernel": kernel.read,
     "machine": machine.read,

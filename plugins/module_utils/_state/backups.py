@@ -124,9 +124,11 @@ def keep_copy(path: Path) -> str:
     return str(backup)
 
 
-def keep_text(name: str, text: str) -> None:
-    """Put a text that is in no file among the backups."""
-    atomic.write(_prepared(_place(name, text.encode())), text, mode=None)
+def keep_text(name: str, text: str) -> str:
+    """Put a text that is in no file among the backups, and return where it is."""
+    backup = _place(name, text.encode())
+    atomic.write(_prepared(backup), text, mode=None)
+    return str(backup)
 
 
 def _remember(path: str, content: bytes) -> None:

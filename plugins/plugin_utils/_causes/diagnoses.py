@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import (
     dead_workers,
     dns_and_api,
     files,
+    lost_keys,
     machine,
     objects,
 )
@@ -31,6 +32,7 @@ DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     authorities.diagnose,
     files.diagnose,
     etcd.diagnose,
+    lost_keys.diagnose,
 )
 FROM_THE_API = (dead_workers.diagnose, cloud_controller.diagnose, objects.diagnose, dns_and_api.diagnose)
 # With these causes, an API server that answers may have an etcd that has started empty, or that is about to be discarded.

@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lost_keys import Group
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud import kubelets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import procedure_run
@@ -55,6 +56,10 @@ class Facts:
     now: datetime = field(default_factory=lambda: datetime.now(timezone.utc))
     judge: Callable[[str], procedure_run.Verdict] = lambda _run: "unknown"
     """Whether the run of a name is alive."""
+    encrypted: Sequence[Group] = ()
+    """The encrypted objects in etcd. Only `repair` counts them."""
+    key_names: Collection[str] = ()
+    """Those in cluster_encryption_keys."""
 
     def damage(self, subject: str) -> dict[str, Any]:
         """What the reader of a subject returned, for each host on which it returned anything."""

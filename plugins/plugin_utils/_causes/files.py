@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, ETCD_MANIFEST, MANIFESTS, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources as backups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import RESTORE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
@@ -45,6 +46,8 @@ PAGE = "docs/operations/repair-files.md"
 COMPARED = 2
 # Seconds by which kubeadm backdates a certificate.
 BACKDATED = 300
+ARCHIVE, IDENTITY = "repair_archive", "repair_identity"
+NAME_ARCHIVE = f"add -e {ARCHIVE}=ARCHIVE, where ARCHIVE is the path of an archive that has it"
 
 
 @dataclass
@@ -55,6 +58,9 @@ class Work:
     peers: dict[str, dict[str, Any]] = field(default_factory=dict)
     described: list[str] = field(default_factory=list)
     """The API server's documents that only the inventory has."""
+    archived: list[str] = field(default_factory=list)
+    """The shared files that only an archive has."""
+    archive: str = ""
     obstacles: list[str] = field(default_factory=list)
     """What the owner has to do first."""
 
@@ -101,19 +107,28 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
     return [fault for fault in faults if fault["needed"] or fault["problem"] != MISSING or is_wanted(fault["name"])]
 
 
+def _archive(facts: Facts, fault: Fault) -> str:
+    """The path of an archive that should have a file which no host has. Of the API server's files, archives have only the keys of encryption at rest."""
+    keys = [one.get("host_path", one["flag"]) for found in facts.found.values() if (one := found.get("encryption"))]
+    if fault["problem"].startswith(EXPIRED) or (fault["name"].startswith("/") and fault["name"] not in keys):
+        return ""
+    if ARCHIVE in facts.words:
+        return str(facts.words[ARCHIVE])
+    # The inventory has that file too, and needs no further password.
+    newest = None if fault["name"] == ENCRYPTION_FILE else backups.newest_archive(facts)
+    return newest.path if newest else ""
+
+
 def _without_copy(facts: Facts, fault: Fault) -> str:
     if fault["problem"].startswith(EXPIRED):
         return f"check the clock; if it is right, run `{rotation.COMMAND} -e rotate=all -e restart_pods=yes`"
     if silent := [host for host in facts.silent if host in facts.hosts and (facts.hosts[host].control_plane or facts.hosts[host].etcd)]:
-        return f"bring back {listed(silent)}, which may have {fault['path']}"
+        return f"bring back {listed(silent)}, which may have {fault['path']}, or {NAME_ARCHIVE}"
     if fault["name"] == CHAIN_NAME:
         return f"no host has an intact {fault['path']}: on one control plane, write ca.crt into it, followed by the certificates of its issuers"
     if fault["path"].startswith(f"/{API_SERVER_FILES}/"):
         return f"no host has an intact {fault['path']}: copy it from its source in cluster_files, or from a backup, to one control plane"
-    return (
-        f"no host has an intact {fault['path']}, and it cannot be generated again: copy it to one control plane from a backup or an archive, "
-        "or run `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of an archive"
-    )
+    return f"no host has an intact {fault['path']}, and it cannot be generated again: {NAME_ARCHIVE}, or copy it to one control plane from another backup"
 
 
 def _unsignable(facts: Facts, files: Files, machine: Machine, name: str) -> str:
@@ -147,6 +162,9 @@ def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
                 work.obstacles.append(f"{listed(holders)} have different copies of {fault['path']}: copy the right one to the others")
             elif holders:
                 work.of(max(holders, key=lambda peer: bool(read[peer]["shared"][name])))["copies"].append(name)
+            elif archive := _archive(facts, fault):
+                work.archive = archive
+                work.archived.append(name)
             elif name in (*PATHS.values(), ENCRYPTION_FILE):
                 work.described.append(name)
             else:
@@ -156,8 +174,13 @@ def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
             signers = sorted(_holders(facts, read, key), key=lambda peer: min(facts.found[peer].get("clock_ahead", [0])) > BACKDATED)
             # A key whose certificate is damaged is not listed as intact.
             keepers = [one for one in read if facts.hosts[one].control_plane and all(other["name"] != key for other in read[one]["faults"])]
-            if not signers and not keepers:
-                work.obstacles.append(f"no host has an intact {key}: put it on one control plane, or replace {fault['path']} with the help of your CA")
+            # Only an archive that is named: the key of an external CA is in none.
+            if not signers and not keepers and ARCHIVE in facts.words and (machine.control_plane or machine.etcd):
+                work.archive = str(facts.words[ARCHIVE])
+                work.archived.append(key)
+            elif not signers and not keepers:
+                ways = f"{NAME_ARCHIVE}, put it on one control plane, or replace {fault['path']} with the help of your CA"
+                work.obstacles.append(f"no host has an intact {key}: {ways}")
             elif obstacle := _unsignable(facts, read[host], machine, name):
                 work.obstacles.append(obstacle)
             elif name == KUBELET_CONF and not machine.control_plane:
@@ -179,12 +202,18 @@ def _common_names(facts: Facts, host: str, name: str) -> list[str]:
     return sorted(set.intersection(*lists)) if lists else []
 
 
+def wanted_of_archive(facts: Facts, path: str, names: Iterable[str]) -> dict[str, Any]:
+    """The arguments of the action repair_archive."""
+    return {"path": path, "files": sorted(set(names)), "cas": sorted(backups.cluster_cas(facts)), "identity": str(facts.words.get(IDENTITY, ""))}
+
+
 def _step(facts: Facts, works: Mapping[str, Work]) -> Step:
     arguments = {
         host: {
             "damaged": [fault["path"] for fault in work.faults],
             "peers": list(work.peers.values()),
             "described": work.described,
+            **({"archive": wanted_of_archive(facts, work.archive, work.archived)} if work.archived else {}),
             "etcd": _etcd_role(facts, host),
             "names": {one["name"]: _common_names(facts, host, one["name"]) for one in work.faults if one["path"].endswith(".crt")},
             "api_servers": [one.address for one in facts.hosts.values() if one.control_plane and one.host != host],
@@ -198,6 +227,8 @@ def _step(facts: Facts, works: Mapping[str, Work]) -> Step:
 def _remedy(work: Work) -> str:
     sources = {fault["source"] for fault in work.faults}
     parts = [f"copy {listed(wanted['copies'])} from {peer}" for peer, wanted in work.peers.items() if wanted["copies"]]
+    if work.archived:
+        parts.append(f"take {listed(dict.fromkeys(work.archived))} from the archive {work.archive} (an encrypted one needs its vault password)")
     if work.described:
         parts.append(f"write {listed(work.described)} from the inventory")
     if "issued" in sources:

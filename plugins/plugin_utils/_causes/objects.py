@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
@@ -18,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
 COSTS = {
-    known.COREFILE: "CoreDNS loads kubeadm's Corefile (until then its nodes have the old one in /var/lib/kubelet/pods/*/volumes/*/config-volume)",
+    known.COREFILE: "CoreDNS loads kubeadm's Corefile, since no node of this run has the old one",
     **dict.fromkeys((known.PROXY_CONFIG, known.PROXY_ACCOUNT), "kube-proxy restarts"),
     known.DNS_ACCOUNT: "CoreDNS restarts",
     known.HARDENING[0]: "anyone can read cluster-info again",
@@ -62,6 +63,11 @@ def _conflicts(facts: Facts, in_force: Mapping[str, Any]) -> Iterator[str]:
 def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cause:
     step = _step(facts, list(read), names)
     conflicts = list(_conflicts(facts, read[step.hosts[0]]["in_force"])) if set(names) - set(known.RULES) else []
+    costs = dict(COSTS)
+    if known.COREFILE in names and (kept := facts.damage("corefile")):
+        host = max(kept, key=lambda one: kept[one]["written"])
+        step = replace(step, arguments={**step.arguments, "corefile": {"host": host, "path": kept[host]["path"]}})
+        costs[known.COREFILE] = f"the Corefile does, from a pod on {host}"
     gone = [phase for phase, workload in known.WORKLOADS.items() if workload in names]
     settings = " or ".join(f"`{known.SECTIONS[phase]}: {{disabled: true}}`" for phase in gone)
     remedy = "create them again from the inventory" + (f"; if the removal was intended, write {settings} into cluster_kubeadm_config instead" if gone else "")
@@ -74,7 +80,7 @@ def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cau
         remedy=f"they would be created from the inventory, which differs from the cluster. First set these inputs: {'; '.join(conflicts)}"
         if conflicts
         else remedy,
-        cost="; ".join(["edits of the deleted objects do not come back", *dict.fromkeys(COSTS[name] for name in names if name in COSTS)]),
+        cost="; ".join(["edits of the deleted objects do not come back", *dict.fromkeys(costs[name] for name in names if name in costs)]),
         rank=Rank.OBJECTS,
         explains=(*NODE_LINES, "Pod addresses", "The cluster is what", "Edits in the cluster", "The Helm releases", "Metrics are", "Admission rules"),
         refuses=any(name in known.ESSENTIAL or (joins and name in known.FOR_JOINS) for name in names),

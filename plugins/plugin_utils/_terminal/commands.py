@@ -23,7 +23,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocatio
 
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf "
 # Playbook variables that describe the surroundings. The others choose or confirm what one run does.
-SETTINGS = {"reboot_boot_id_command", "reboot_command", "reboot_timeout", "repair_power_off_command", "repair_wait", "restore_identity", "verify_image"}
+SETTINGS = {
+    *("reboot_boot_id_command", "reboot_command", "reboot_timeout", "restore_identity", "verify_image"),
+    *("repair_archive", "repair_identity", "repair_power_off_command", "repair_wait"),
+}
 # Playbook variables without which a run does more.
 LIMITS = {"keep_old_endpoint", "stop_after", "stop_before", "upgrade_trial"}
 ADD = "add your "

@@ -105,3 +105,9 @@ def nothing_lost(nodes=NODES):
     assert before - application_containers(nodes) == set()
     report(f"{len(acknowledged)} acknowledged writes and {len(before)} containers of applications are still there")
     client.kubectl("delete", f"--raw=/api/v1/namespaces/default/configmaps?labelSelector={label}")
+
+
+def run_etcd_with(machine, manifest):
+    before = machine.running("etcd")
+    machine.shell("umask 077; cat > /etc/kubernetes/etcd.new; mv /etc/kubernetes/etcd.new /etc/kubernetes/manifests/etcd.yaml", stdin=manifest)
+    wait_for("etcd with other flags", lambda: machine.running("etcd") not in ([], before) and client.etcd("maintenance/status", {}, machine), seconds=180)

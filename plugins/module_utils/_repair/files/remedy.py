@@ -34,7 +34,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_clien
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import certificates_in, forbidden
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import archived, formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, node_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority, with_signer
@@ -46,7 +46,12 @@ DATABASE = "member/snap/db"
 SANS = {"apiserver": ("apiServer", "certSANs"), "etcd-server": ("etcd", "local", "serverCertSANs"), "etcd-peer": ("etcd", "local", "peerCertSANs")}
 
 
-class Offer(TypedDict):
+class _OfArchive(TypedDict, total=False):
+    archived: bool
+    """Whether an archive stands in for the peer. `host` is then its path."""
+
+
+class Offer(_OfArchive):
     """What a peer gives to a damaged host. It is secret."""
 
     host: str
@@ -148,13 +153,14 @@ class Remedy:
 
     def write_described(self, paths: Sequence[str], files: Mapping[str, str]) -> None:
         """Write the API server's documents that no peer has from the inventory."""
-        advice = "put it back from a backup, and run again (docs/operations/repair-files.md)"
+        undo = "undo the changes of its encryption inputs"
         for path in paths:
+            advice = "add -e repair_archive=PATH, an archive that has it" if path == encryption_at_rest.FILE else "put it back from a backup, and run again"
             if path not in files:
                 raise Refused(f"neither a peer nor the inventory has {path}: {advice}")
             # With other keys, a running API server would drop the only ones that read the Secrets.
             if path == encryption_at_rest.FILE and not backups.is_latest(path, files[path].encode()):
-                raise Refused(f"the inventory's {path} is not the one that was last written here: undo the changes of its encryption inputs, or {advice}")
+                raise Refused(f"the inventory's {path} is not the one that was last written here: {undo}, or {advice}")
         self._install({self.host.shared(path): files[path] for path in paths})
 
     def run(self) -> None:
@@ -162,6 +168,9 @@ class Remedy:
         for one in self.offers:
             if one["problem"]:
                 raise Refused(f"{one['host']} cannot provide the files for this host: {one['problem']}")
+            if one.get("archived") and (wrong := list(archived.contradictions(one["copies"], self.root))):
+                advice = "Name an archive from after the last rotation with -e repair_archive=PATH, or copy the file from another backup"
+                raise Refused(f"nothing was taken from {one['host']}, because {' and '.join(wrong)}. {advice}")
         self._copy()
         for name, fault in {fault["name"]: fault for fault in self.faults("issued")}.items():
             self._issue(name, fault)

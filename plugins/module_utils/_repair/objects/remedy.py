@@ -33,6 +33,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 
 IN_SYSTEM = f"--namespace={known.SYSTEM}"
 PAUSE = 1.0
+# Beside the fields of an object: its field manager, unless that is kubeadm.
+MANAGER = "fieldManager"
 CLUSTER_INFO = """apiVersion: v1
 clusters:
 - cluster:
@@ -97,6 +99,13 @@ def render(names: Sequence[str], described: Described, version: str, work: Path,
     return {name: {"metadata": {"name": known.split(name)[2]}, **made[name]} for name in names}
 
 
+def with_corefile(objects: dict[str, KubernetesObject], text: str) -> dict[str, KubernetesObject]:
+    """Put the old Corefile in the place of kubeadm's. One that differs becomes the owner's edit, which later runs keep."""
+    if known.COREFILE not in objects or objects[known.COREFILE]["data"]["Corefile"] == text:
+        return objects
+    return {**objects, known.COREFILE: {**objects[known.COREFILE], "data": {"Corefile": text}, MANAGER: addon_edits.MANAGER}}
+
+
 def require_same_endpoint(described: Described, root: Path) -> None:
     """Without kubeadm-config the plan could not compare it."""
     wanted, there = described.cluster.get("controlPlaneEndpoint"), read_control_plane(root)
@@ -117,7 +126,8 @@ def create(kubectl: Kubectl, objects: dict[str, KubernetesObject]) -> None:
                 kubectl.within()("rollout", "restart", "deployment/coredns", IN_SYSTEM)
         try:
             # Under another manager, every field would count as the owner's edit.
-            kubectl.within()("create", "--raw", f"{known.collection(name)}?fieldManager=kubeadm", "-f", "-", stdin=json.dumps(document))
+            fields = dict(document)
+            kubectl.within()("create", "--raw", f"{known.collection(name)}?{MANAGER}={fields.pop(MANAGER, 'kubeadm')}", "-f", "-", stdin=json.dumps(fields))
         except KubectlError as error:
             if "(AlreadyExists)" not in str(error):
                 raise

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.space import QUOTA
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import quorum, sources
@@ -95,6 +96,23 @@ def _rebuilds(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen], fault
         )
 
 
+def _low_quotas(facts: Facts, cluster: Sequence[Seen]) -> Iterator[Cause]:
+    """`reconfigure` cannot apply the inventory's quota while etcd refuses writes."""
+    flags = ((facts.inputs.get("kubeadm_config", {}).get("etcd") or {}).get("local") or {}).get("extraArgs") or []
+    wanted = next((int(one["value"]) for one in reversed(flags) if one.get("name") == QUOTA and str(one.get("value")).isdecimal()), 0)
+    for one in (one for one in cluster if one.quota < wanted and "CORRUPT" not in one.alarms):
+        yield cause(
+            "low_quota",
+            [one.host],
+            "etcd is full, and has a lower quota than the inventory",
+            [f"the member has {one.quota >> 20} MiB, and cluster_kubeadm_config has {wanted >> 20} MiB"],
+            "restart it with the inventory's quota; afterwards, `ansible-playbook quorum.kubeadm.reconfigure` stores that in kubeadm-config",
+            Rank.WRITES,
+            cost="the members restart one at a time; reads fail meanwhile if the others have no quorum",
+            step=step(facts, one.host, {"remedy": "raise_quota", "quota": wanted}),
+        )
+
+
 def _no_space(facts: Facts, cluster: Sequence[Seen]) -> Cause:
     fullest = max(cluster, key=lambda one: one.size / one.quota)
     evidence = [f"etcd has raised the alarm NOSPACE; the database on {fullest.host} has {fullest.size >> 20} of {fullest.quota >> 20} MiB"]
@@ -147,6 +165,7 @@ def _with_quorum(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) ->
             disarm = step(facts, view.host, {"remedy": "disarm"}, cluster)
             yield cause("corrupt", [], title, evidence, "clear the alarm, since all members have the same data", refuses=True, step=disarm)
     if "NOSPACE" in view.alarms:
+        yield from _low_quotas(facts, cluster)
         yield _no_space(facts, cluster)
     yield from _rebuilds(facts, seen, cluster, faults, disarm=bool(alarmed))
 

@@ -130,10 +130,21 @@ def _uploads(facts: Facts, cas: Collection[str]) -> Iterator[Source]:
             yield Source(UPLOAD, url, written=one.taken.timestamp(), problem=_foreign([one.ca], cas))
 
 
+def cluster_cas(facts: Facts) -> set[str]:
+    """The hashes of the CAs that the hosts have or have had."""
+    cas = {pin for read in facts.damage("snapshots").values() for pin in read["cas"]}
+    return cas | {found["ca_hash"] for found in facts.found.values() if found.get("ca_hash")}
+
+
+def newest_archive(facts: Facts) -> Source | None:
+    """The newest intact archive on the controller that is known to be of this cluster."""
+    cas = cluster_cas(facts)
+    return next((one for one in newest_first(_archives(facts, cas)) if cas and not one.problem and matches_sums(Path(one.path))), None)
+
+
 def left(facts: Facts, members: Sequence[Source] = (), verify: bool = True) -> list[Source]:
     """These members and the backups, the newest first. Of the usable backups, only the newest of each kind and host; of the others, those newer than all."""
-    cas = {pin for read in facts.damage("snapshots").values() for pin in read["cas"]}
-    cas |= {found["ca_hash"] for found in facts.found.values() if found.get("ca_hash")}
+    cas = cluster_cas(facts)
     found: list[Source] = []
     for one in newest_first([*members, *_snapshots(facts, cas, members), *_archives(facts, cas), *_uploads(facts, cas)]):
         usable = [(other.kind, other.host) for other in found if not other.problem]

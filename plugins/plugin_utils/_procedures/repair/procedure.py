@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF, POWER_OFF
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import DISCARD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import ARCHIVE, IDENTITY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.lost_keys import DELETE, surveyor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_there
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
@@ -25,6 +28,10 @@ def check_consents(situation: Situation) -> Iterator[Problem]:
     if CONFIRM in words and str(words[CONFIRM]) != name:
         write = f"write -e {CONFIRM}={name} to apply the remedies, or leave it out to see them"
         yield Problem(f"-e {CONFIRM}", f"is {str(words[CONFIRM])!r}, but the cluster's name is {name!r}", write)
+    if ARCHIVE in words and not Path(str(words[ARCHIVE])).expanduser().is_file():
+        yield Problem(f"-e {ARCHIVE}", "is not a file on the controller", "write the path of an archive; download an uploaded one first")
+    if DELETE in words and DELETE not in situation.request.said:
+        yield Problem(DELETE, "is set in the inventory, and would delete objects in every later repair", f"remove it there, and add -e {DELETE}=KEY to one run")
     members = [host.host for host in situation.etcd_members]
     if SURVIVOR in words and str(words[SURVIVOR]) not in members:
         write = f"the members are on {listed(members)}; leave the option out to see which has the newest data" if members else "leave it out: etcd is external"
@@ -44,13 +51,13 @@ REPAIR = Procedure(
     playbook="quorum.kubeadm.repair",
     # A host that is silent and a procedure that is running are causes, and so no reasons to refuse the plan.
     aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
-    words=(CONFIRM, SURVIVOR, DISCARD, "repair_gone", IS_OFF, POWER_OFF, COMMAND, WAIT, TAKEOVER, "verify_image"),
+    words=(CONFIRM, SURVIVOR, DISCARD, "repair_gone", ARCHIVE, IDENTITY, DELETE, IS_OFF, POWER_OFF, COMMAND, WAIT, TAKEOVER, "verify_image"),
     switches=(DISCARD,),
     numbers=(WAIT,),
     checks=(check_there, check_words, check_consents, check_name, check_named),
     prepare=lambda request, _files: without_command(request),
     # The shared warnings would repeat symptoms of the causes in every round.
-    planned=lambda situation: {**planned(situation), "warnings": []},
+    planned=lambda situation: {"repair": {**planned(situation)["repair"], "surveyor": surveyor(of_situation(situation))}, "warnings": []},
     tests_all_ports=True,
     questions=lambda _host, _words: {"thorough": True},
 )

@@ -266,3 +266,34 @@ def test_a_restore_keeps_what_a_repair_has_moved_aside(tmp_path):
     own.staged.mkdir()
     reset(lambda *_arguments, **_options: Result(0, "", ""), "unix:///none", False, tmp_path, keep_data=tmp_path / "kept")
     assert sorted(os.listdir(tmp_path / "kept")) == ["before-repair-1", own.staged.name]
+
+
+def test_the_advice_for_live_data_names_a_quota_that_repair_applies(tmp_path, monkeypatch):
+    world = World(tmp_path, monkeypatch)
+    world.alarms, world.size = ["2"], member.DEFAULT_QUOTA
+    with pytest.raises(Refused, match=r'{name: quota-backend-bytes, value: "4294967296"} .* run `ansible-playbook quorum.kubeadm.repair`'):
+        space.make_room(world.own, tmp_path, 1)
+
+
+@pytest.mark.parametrize("starts", [True, False])
+def test_the_quota_is_raised_once_or_taken_back(tmp_path, monkeypatch, starts):
+    world, wait_up = World(tmp_path, monkeypatch), Mock(side_effect=[None if starts else space.NotUp("etcd keeps exiting"), None])
+    monkeypatch.setattr(space.static_pods, "wait_up", wait_up)
+    manifest = tmp_path / "etc/kubernetes/manifests/etcd.yaml"
+    if starts:
+        for _run in range(2):
+            space.raise_quota(member.local(tmp_path), 2**32, world.run, tmp_path)
+        assert set(manifest.read_text().splitlines()) ^ set(MANIFEST.splitlines()) == {"    - --quota-backend-bytes=4294967296"}
+        assert wait_up.call_count == 1
+    else:
+        with pytest.raises(Refused, match="old quota again.* keeps exiting"):
+            space.raise_quota(world.own, 2**32, world.run, tmp_path)
+        assert manifest.read_text() == MANIFEST
+
+
+def test_a_member_without_a_quorum_keeps_its_quota(tmp_path, monkeypatch):
+    world = World(tmp_path, monkeypatch)
+    world.quorum = False
+    with pytest.raises(Refused, match="not part of a quorum"):
+        space.raise_quota(world.own, 2**32, world.run, tmp_path)
+    assert member.local(tmp_path).quota == member.DEFAULT_QUOTA

@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import functools
+import hashlib
 import json
 import os
 import re
@@ -22,17 +23,20 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive as archives
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, kubelet_serving, restored_node, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates, key_pairs, verification
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, remedy, restarts, settings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state, shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import archived_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import PATHS
 
 from ...needs import BUNDLE, need
@@ -230,7 +234,7 @@ def test_a_shared_key_is_never_generated(make, path):
         edit(root / API_SERVER_MANIFEST, "- kube-apiserver\n", f"- kube-apiserver\n    - --encryption-provider-config=/{path}\n")
     (root / path).unlink(missing_ok=True)
     (cause,) = causes(root)
-    assert (cause.step, cause.evidence, "quorum.kubeadm.restore" in cause.remedy) == (None, [f"/{path} is missing"], True)
+    assert (cause.step, cause.evidence, "-e repair_archive=" in cause.remedy) == (None, [f"/{path} is missing"], True)
 
 
 def test_different_service_account_keys_are_only_reported():
@@ -503,3 +507,81 @@ def test_the_api_server_needs_no_certificate_for_the_kubelets_temporary_server(l
 def test_a_renewed_kubeconfig_does_not_keep_the_temporary_server(left_elsewhere):
     root, own = left_elsewhere
     assert node_state.kubeconfig_server(remedy._with_server("clusters:\n- cluster:\n    server: new\n", (root / KUBELET_CONF).read_text())) == own
+
+
+def archive_of(root, directory, **changed):
+    """A plain archive of the host's keys as they are now, without a database."""
+    files = {**shared_keys.read(root), **{f"/{PKI}/{name.replace('_', '.')}": text for name, text in changed.items()}}
+    snapshot = {"taken": "2027-01-01T00:00:00Z", "revision": 1, "keys": 1, "size": 1, "sha256": "0" * 64}
+    cluster = {"name": "lab", "version": version(), "etcd_members": []}
+    description = archives.describe(snapshot, cluster, root.name, node_state.read_membership(root)["ca_hash"], 2**20, False)
+    with (directory / "lab-20270101T000000Z.tar").open("wb") as file:
+        archives.write_tar(file, description, {"files": files, "cluster": cluster, "key": ""}, [b""], None)
+    return directory / "lab-20270101T000000Z.tar"
+
+
+def lost_key(root, directory, ca_hash, **words):
+    read = {**found(root), "ca_hash": ca_hash}
+    machines = {root.name: Machine(root.name, root.name, ADDRESSES[root.name], True, etcd=True)}
+    (cause,) = diagnose(Facts(machines, {root.name: read}, inputs={"name": "lab", "snapshot_directory": str(directory)}, words=words))
+    return cause
+
+
+def take_from_archive(root, cause):
+    work = cause.step.arguments[root.name]
+    wanted = work["archive"]
+    offer = archived_keys.offer(wanted["path"], lambda: Archive(root / wanted["path"], bytes), wanted["files"], wanted["cas"])
+    assert set(offer["copies"]) <= set(wanted["files"])
+    remedy.Remedy(host(root), work["etcd"], [offer], work["names"]).run()
+
+
+def give_token(root, public_key):
+    digest = hashlib.sha256(key_pairs.blocks(public_key, "PUBLIC KEY")[0]).digest()
+    header = json.dumps({"alg": "ES256", "kid": base64.urlsafe_b64encode(digest).decode().rstrip("=")})
+    write(root / "var/lib/kubelet/pods/1/volumes/kubernetes.io~projected/api/token", f"{base64.urlsafe_b64encode(header.encode()).decode().rstrip('=')}.e30.x")
+
+
+@pytest.mark.parametrize("lost", [["sa.key"], ["sa.key", "sa.pub"], ["ca.key"], ["etcd/ca.crt", "etcd/ca.key"], ["front-proxy-ca.crt"]])
+def test_a_key_that_no_peer_has_comes_from_the_newest_archive(make, tmp_path, lost):
+    root = make("cp1")
+    before, ca_hash, path = shared_keys.read(root), node_state.read_membership(root)["ca_hash"], archive_of(root, tmp_path)
+    give_token(root, before[f"/{PKI}/sa.pub"])
+    for name in lost:
+        write(root / PKI / name, "")
+    cause = lost_key(root, tmp_path, ca_hash)
+    assert f"from the archive {path}" in cause.remedy
+    take_from_archive(root, cause)
+    assert (shared_keys.read(root), problems(root)) == (before, {})
+
+
+@pytest.mark.parametrize(
+    ("lost", "said"),
+    [
+        (["sa.key"], "does not match the half of the pair"),
+        (["sa.key", "sa.pub"], "has signed no token"),
+        (["ca.key"], "its ca.key does not match"),
+        (["front-proxy-ca.crt"], "has signed none of this host's certificates"),
+    ],
+)
+def test_a_key_from_before_a_rotation_is_not_taken(make, tmp_path, lost, said):
+    root = make("cp1")
+    run_in("")(["kubeadm", "init", "phase", "certs", "sa", f"--cert-dir={tmp_path}/old"])
+    key, public = ((tmp_path / "old" / name).read_text() for name in ("sa.key", "sa.pub"))
+    ca_hash, other = node_state.read_membership(root)["ca_hash"], (root / PKI / "etcd/ca.crt").read_text()
+    archive_of(root, tmp_path, sa_key=key, sa_pub=public, ca_key=key, **{"front-proxy-ca_crt": other})
+    give_token(root, (root / PKI / "sa.pub").read_text())
+    for name in lost:
+        write(root / PKI / name, "")
+    with pytest.raises(Refused, match=f"nothing was taken .*{said}"):
+        take_from_archive(root, lost_key(root, tmp_path, ca_hash))
+    assert [(root / PKI / name).read_text() for name in lost] == [""] * len(lost)
+
+
+@pytest.mark.parametrize(("ca_hash", "said"), [(f"sha256:{'1' * 64}", "of another cluster"), (None, "no host has a CA left")])
+def test_an_archive_must_be_known_to_be_of_this_cluster(make, tmp_path, ca_hash, said):
+    root = make("cp1")
+    path = archive_of(root, tmp_path)
+    (root / PKI / "sa.key").unlink()
+    assert lost_key(root, tmp_path, ca_hash).step is None
+    with pytest.raises(Refused, match=said):
+        take_from_archive(root, lost_key(root, tmp_path, ca_hash, repair_archive=str(path)))

@@ -150,3 +150,12 @@ def test_a_missing_temporary_directory_of_ansible_causes_no_warning(run_module, 
     monkeypatch.setattr(repair_objects, "repair", lambda _params, _check_mode, work: {"changed": work.is_dir()})
     done = run_module("repair_objects", version="1.37.2", **{name: {} for name in ARGUMENTS}, _ansible_remote_tmp=str(tmp_path / "tmp"))
     assert done["changed"] and "warnings" not in done
+
+
+@pytest.mark.parametrize(("added", "manager"), [("", "kubeadm"), ("corp.test:53 {\n    forward . 192.0.2.53\n}\n", "quorum.kubeadm-kept-edits")])
+def test_the_old_corefile_comes_back_as_the_owners_edit(added: str, manager: str) -> None:
+    runner, old = MagicMock(return_value=Result(0, "", "")), CAPTURED[known.COREFILE]["data"]["Corefile"] + added
+    remedy.create(Kubectl("admin.conf", Deadline(1), runner), remedy.with_corefile({known.COREFILE: CAPTURED[known.COREFILE]}, old))
+    words, sent = runner.call_args.args[:2]
+    assert f"/api/v1/namespaces/kube-system/configmaps?fieldManager={manager}" in words
+    assert json.loads(sent) == {**CAPTURED[known.COREFILE], "data": {"Corefile": old}}

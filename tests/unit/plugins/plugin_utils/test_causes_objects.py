@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import corefile
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.objects import diagnose
@@ -93,3 +95,17 @@ def test_an_adopted_cluster_gets_an_add_on_only_if_the_inventory_asks() -> None:
     assert not (advice.step or advice.refuses) and deleted.step and deleted.step.arguments["objects"] == [known.COREFILE]
     (asked,) = diagnose(facts(PROXY, kubeadm_defaults=True, kubeadm_config={"proxy": {"disabled": False}}))
     assert asked.step and asked.step.arguments["objects"] == [PROXY]
+
+
+def test_the_corefile_is_taken_from_a_pod_of_coredns(tmp_path: Path) -> None:
+    path = "/var/lib/kubelet/pods/{}/volumes/kubernetes.io~configmap/config-volume/Corefile"
+    for pod in ("kube-system_coredns-5d-x_1", "shop_coredns-5d-x_2"):
+        (tmp_path / "var/log/pods" / pod).mkdir(parents=True)
+        (tmp_path / path.format(pod[-1])[1:]).parent.mkdir(parents=True)
+        (tmp_path / path.format(pod[-1])[1:]).touch()
+    (tmp_path / "var/log/pods/kube-system_coredns-5d-gone_3").mkdir()
+    given = facts(known.COREFILE)
+    assert "no node of this run has the old one" in next(diagnose(given)).cost
+    given.found["w1"] = {"state": "worker", "damage": {"corefile": corefile.read(tmp_path, True)}}
+    (cause,) = diagnose(given)
+    assert cause.step and cause.step.arguments["corefile"] == {"host": "w1", "path": path.format(1)}

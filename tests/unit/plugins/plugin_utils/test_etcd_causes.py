@@ -20,7 +20,7 @@ DEAD = {**ALONE, "answers": False, "torn": "it is missing"}
 CONSENT = {"repair_survivor": "cp3", "repair_gone": "cp1, cp2"}
 
 
-def causes(capture, words=None, dedicated=False, ours=True, **changes):
+def causes(capture, words=None, dedicated=False, ours=True, inputs=None, **changes):
     """A change is a mapping of other evidence, the error of a silent host, or None for a host without a manifest."""
     hosts = {name: Machine(name, name, f"198.18.64.1{name[-1]}", control_plane=not dedicated, etcd=ours) for name in CAPTURED[capture]}
     silent = {name: change for name, change in changes.items() if isinstance(change, str)}
@@ -28,7 +28,7 @@ def causes(capture, words=None, dedicated=False, ours=True, **changes):
     if dedicated:
         hosts["api"], read["api"] = Machine("api", "api", "198.18.64.9", control_plane=True), None
     found = {name: {"state": "control_plane", "api_ready": True, "damage": {"etcd": one}} for name, one in read.items()}
-    return sorted(diagnose(Facts(hosts, found, silent, words=words or {})), key=lambda cause: cause.rank)
+    return sorted(diagnose(Facts(hosts, found, silent, inputs=inputs or {}, words=words or {})), key=lambda cause: cause.rank)
 
 
 def outcome(found):
@@ -143,3 +143,20 @@ def test_a_member_that_was_restored_by_hand_is_the_cluster():
 def test_the_fullest_member_is_named_by_its_share_of_the_quota():
     (found,) = causes("full", cp1={"size": 45 << 20, "quota": 44 << 20, "largest": ""}, cp2={"size": 48 << 20})
     assert found.evidence == ["etcd has raised the alarm NOSPACE; the database on cp1 has 45 of 44 MiB"]
+
+
+@pytest.mark.parametrize(
+    ("capture", "changes", "expected"),
+    [
+        # cp3 is down in this capture.
+        ("full", {}, ["raise_quota cp1", "raise_quota cp2", "make_room cp1"]),
+        ("full", {"cp1": {"quota": 2**33}}, ["raise_quota cp2", "make_room cp1"]),
+        ("full", {"cp1": {"quota": 2**33}, "cp2": {"quota": 2**34}}, ["make_room cp1"]),
+        ("healthy", {}, []),
+    ],
+)
+def test_a_full_etcd_gets_the_quota_of_the_inventory_first(capture, changes, expected):
+    inputs = {"kubeadm_config": {"etcd": {"local": {"extraArgs": [{"name": "quota-backend-bytes", "value": str(2**33)}]}}}}
+    found = causes(capture, inputs=inputs, **changes)
+    assert outcome(found) == expected
+    assert all(one.step.arguments["options"]["quota"] == 2**33 for one in found[:-1])

@@ -1,0 +1,29 @@
+---
+- name: Give the API servers the key back
+  when: "'deletes' not in step"
+  block:
+    - name: Read the key from an archive
+      ansible.builtin.import_tasks: archive.yml
+      vars:
+        __archive_wanted: "{{ step.archive }}"
+
+    - name: Add the key, and wait until the objects can be read
+      quorum.kubeadm.repair_encryption:
+        state: readable
+        groups: "{{ step.groups }}"
+        secrets: "{{ cluster_encryption_keys | default([], true) | to_json | b64encode }}"
+        offer: "{{ __repair_archived.offer | default(omit) }}"
+      register: __repair_keys_added
+
+- name: Check that no API server has the key
+  quorum.kubeadm.repair_encryption:
+    state: unreadable
+    groups: "{{ step.groups }}"
+  when: "'deletes' in step"
+
+- name: Copy the objects, and delete them from etcd
+  quorum.kubeadm.repair_encryption:
+    state: deleted
+    groups: "{{ step.groups }}"
+  when: inventory_hostname == step.deletes | default('')
+  register: __repair_objects_deleted

@@ -1,0 +1,132 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find, rescue or delete objects whose encryption key is gone."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: repair_encryption
+short_description: Find, rescue or delete objects in etcd whose encryption key is gone
+version_added: 0.25.0
+author: Quorum contributors (@quorum)
+description:
+  - Runs on a control plane, and reaches etcd with the endpoints and the certificate of its API server, which need not be ready.
+  - It decrypts nothing, and returns no value.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  state:
+    description:
+      - V(counted) returns RV(groups). It only warns if etcd cannot be read.
+      - V(readable) adds the keys of O(groups) to the collection's EncryptionConfiguration, and waits until the API server reads the objects.
+      - V(unreadable) fails unless the API server lacks those keys.
+      - V(deleted) copies the objects of O(groups) to C(/var/lib/quorum.kubeadm/backups), and deletes them from etcd.
+    type: str
+    choices: [counted, readable, unreadable, deleted]
+    required: true
+  groups:
+    description: Some of RV(groups).
+    type: list
+    elements: dict
+    default: []
+  secrets:
+    description: The inventory's keys, as a JSON list of names and secrets in base64.
+    type: str
+  offer:
+    description: What M(quorum.kubeadm.repair_archive) has read of an archive's EncryptionConfiguration.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Count the encrypted objects
+  quorum.kubeadm.repair_encryption:
+    state: counted
+"""
+
+RETURN = r"""
+groups:
+  description: The number of encrypted objects for each resource and key, and some of their names.
+  returned: with O(state=counted)
+  type: list
+  elements: dict
+note:
+  description: What was changed, and what is left to do.
+  returned: if changed
+  type: str
+"""
+
+import base64
+import json
+from pathlib import Path
+from typing import Any, Callable, Mapping
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
+
+ROOT = Path("/")
+
+
+def _secrets(params: Mapping[str, Any]) -> dict[str, str]:
+    """The archive's come last, since it is named for a key that the inventory lacks or has wrong."""
+    secrets = {str(key["name"]): str(key["secret"]) for key in json.loads(base64.b64decode(params["secrets"]))} if params["secrets"] else {}
+    if params["offer"]:
+        offer = json.loads(base64.b64decode(params["offer"]))
+        if offer["problem"]:
+            raise Refused(f"{offer['host']} cannot provide the key: {offer['problem']}")
+        secrets.update(lost_keys.secrets_in(offer["copies"][FILE]))
+    return secrets
+
+
+def counted(warn: Callable[[str], None], root: Path = ROOT) -> list[lost_keys.Group]:
+    """An etcd that cannot be read must not keep the other causes from being found."""
+    try:
+        return lost_keys.survey(*stored_objects.read_objects(root))
+    except (EtcdError, OSError) as error:
+        warn(f"it is not known whether all objects in etcd can be decrypted: {error}")
+        return []
+
+
+def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+    """Reach one of the other states."""
+    state, groups = params["state"], params["groups"]
+    if state == "unreadable":
+        lost_keys.require_unreadable(groups, root)
+        return {"changed": False}
+    if check_mode:
+        return {"changed": True}
+    if state == "readable":
+        then = "Keep it in cluster_encryption_keys, after the current key, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+        note = f"{FILE} has {', '.join(sorted({group['name'] for group in groups}))} again. {then}"
+        return {"changed": True, "note": note} if lost_keys.add_keys(groups, _secrets(params), runner, root) else {"changed": False}
+    count, copy = lost_keys.delete(groups, root)
+    return {"changed": True, "note": f"objects deleted from etcd: {count}. Their encrypted values are in {copy}"} if count else {"changed": False}
+
+
+def main() -> None:
+    """Entry point."""
+    module = SilentModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["counted", "readable", "unreadable", "deleted"], "required": True},
+            "groups": {"type": "list", "elements": "dict", "default": []},
+            "secrets": {"type": "str", "no_log": True},
+            "offer": {"type": "str", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    if module.params["state"] == "counted":
+        module.exit_json(changed=False, groups=counted(module.warn))
+    answer(module, work, Refused, NotUp, EtcdError)
+
+
+if __name__ == "__main__":
+    main()
