@@ -73,6 +73,7 @@ plugin_routing:
     node_registration: *on_host
     node_reset: *on_host
     node_serving: *on_host
+    node_withdrawal: *on_host
     node_settings: *on_host
     object_rewrite: *on_host
     old_endpoint: *on_host

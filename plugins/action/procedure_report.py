@@ -20,8 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_rep
     costs,
     failure_reasons,
     lines,
-    mark_of,
     remarks,
+    set_marks,
     shifted,
     table,
 )
@@ -80,13 +80,17 @@ class ActionModule(ControllerAction):
         served = applications([visit for visit in visits if visit.hosts[0] in in_table], records, off)
         for row in (*found["visits"], found["total"]):
             row["interrupted"] = served.interrupted(row["hosts"])
+            row["unmeasured"] += served.unmeasured(row["hosts"])
+        set_marks(found)
         shown, effects = lines(found), served.lines() if records else []
-        bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
+        mark = found["total"]["mark"]
+        color = constants.COLOR_ERROR if found["lost_writes"] or mark == "failed" else constants.COLOR_OK if mark == "ok" else constants.COLOR_WARN
         # The collection's own output has had a line for each visit.
-        is_short = constants.DEFAULT_STDOUT_CALLBACK == TERMINAL and not Display().verbosity and all(mark_of(row) == "✓" for row in found["visits"])
+        is_plain = mark == ("ok" if found["clients"] else "unknown")
+        is_short = constants.DEFAULT_STDOUT_CALLBACK == TERMINAL and not Display().verbosity and is_plain
         for line in (*([] if is_short else table(found)), *failure_reasons(records, visits), *remarks(found)):
             print_lines([line], constants.COLOR_ERROR if line.startswith("✗") else None)
-        print_lines(shown[-1:], constants.COLOR_ERROR if bad else constants.COLOR_OK)
+        print_lines(shown[-1:], color)
         print_lines(effects, constants.COLOR_WARN if found["total"]["interrupted"] else None)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]
         return {"changed": False, "msg": shown[-1], "lines": shown, "application_lines": effects, "cost": {**found, **served._asdict()}, "warnings": warnings}

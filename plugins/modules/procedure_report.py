@@ -92,10 +92,12 @@ cost:
         C(writes_excused). C(writes_failed) are the other unacknowledged writes, and C(controls) the control requests that succeeded. Of the connections
         that were kept open, C(undrained) were still open when their API server began to stop, and C(kept_closed) were closed before.
         Since 0.16.0, C(interrupted) names the Services and URLs that had an outage during the visit.
+        Since 0.25.0, C(lost_writes) are the acknowledged writes that were missing at the end, and C(unmeasured) names what was not measured throughout, which
+        may be C(reads), C(writes), C(services) or a URL. C(mark) is the first that applies of C(failed), C(disturbed), C(late), C(unknown) and C(ok).
       type: list
       elements: dict
     total:
-      description: The same for the whole procedure.
+      description: The same for the whole procedure. Its C(mark) is the worst of all.
       type: dict
     services:
       description:

@@ -75,7 +75,7 @@ def measured():
 
 
 def assert_stayed_up(run, seen):
-    report(*run.lines("^ +node  |^[✓!✗]  |^Service"))
+    report(*run.lines("^ +node  |^[✓?~!✗]  |^Service"))
     assert seen.lost == set()
     assert seen.fewest >= 2
     assert seen.failed == 0

@@ -27,7 +27,7 @@ def visit_w1(cluster, replicas, *words, **variables):
             run = cluster.run(*words, cluster_measure_urls=[shop.URL], **variables)
         assert len(shop.nodes()) == replicas
         assert client.get("deployment/shop")["metadata"]["generation"] == 1
-    report(*run.lines("^[✓!✗]  |^(No )?Service|^URL"))
+    report(*run.lines("^[✓?~!✗]  |^(No )?Service|^URL"))
     (cost,) = json.loads(result.read_text())["costs"]
     assert cost["urls"][0]["url"] == shop.URL
     if "w1" not in client.nodes():
@@ -39,7 +39,7 @@ def visit_w1(cluster, replicas, *words, **variables):
 def assert_stayed_up(run, cost, customer):
     assert customer.failed == 0 < customer.requests
     assert (cost["services"]["complete"], cost["services"]["outages"], cost["urls"][0]["lost"]) == (True, [], 0)
-    run.says("^No Service was without a ready endpoint", "^✓  w1 ")
+    run.says("^No Service was without a ready endpoint", "^[✓~]  w1 ")
 
 
 def test_the_outage_of_one_replica_is_planned_and_reported(cluster):

@@ -66,10 +66,10 @@ def assert_stopped_at_the_first(cluster, settings, *lines):
     apis = client.names("apiservices")
     run = cluster.fails("reconfigure", cluster_kubeadm_config=settings)
     assert client.names("apiservices") == apis
-    report(*run.lines("^[✓!✗]  |^- .*before: "))
+    report(*run.lines("^[✓?~!✗]  |^- .*before: "))
     run.says(*lines)
     assert len(run.lines("^✗  ")) == 1
-    assert run.lines(r"^[✓!]  (cp|w)\d") == []
+    assert run.lines(r"^[✓?~!]  (cp|w)\d") == []
     assert [node.checksum(MANIFEST) for node in CONTROL_PLANES] == before
     assert [node for node in CONTROL_PLANES if node.exists(RECORD) or node.running("exe")] == []
     assert settings["apiServer"]["extraArgs"][0]["name"] not in client.kubectl("get", "configmap", "kubeadm-config", "--namespace=kube-system", "--output=yaml")
@@ -114,7 +114,7 @@ def test_a_new_issuer_is_introduced_in_two_steps(cluster, tmp_path):
     cluster.inventory.update(**yaml.safe_load(refused.output.partition("# --- group_vars/all")[2].partition("# --- end")[0]))
     with nobody_loses_a_request(cluster, tmp_path):
         run = checks.assert_no_request_lost(cluster.run("reconfigure"))
-    assert len(run.lines(r"^[✓!]  cp\d")) == 6
+    assert len(run.lines(r"^[✓?~!]  cp\d")) == 6
     for node in CONTROL_PLANES:
         assert json.loads(client.kubectl_at(node, "get", "--raw=/.well-known/openid-configuration"))["issuer"] == NEW_ISSUER
     checks.assert_healthy(cluster, together.NODES)

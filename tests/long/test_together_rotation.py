@@ -92,7 +92,7 @@ def test_a_lost_control_plane_is_removed_and_the_rotation_ends(cluster):
     removal = follow(cluster, cluster.refuses("rotate_ca", rotate_finish="yes"), "remove_node")
     assert_old_client_works()
     # The inventory keeps the host, for the next test.
-    report(*follow(cluster, removal, "rotate_ca", "-e", "restart_pods=yes", "--limit=all:!cp1").says("The old credentials no longer work").lines("^[✓!✗]  "))
+    report(*follow(cluster, removal, "rotate_ca", "-e", "restart_pods=yes", "--limit=all:!cp1").says("The old credentials no longer work").lines("^[✓?~!✗]  "))
     assert [len(rotation.trusted(machine)) for machine in (CP2, CP3, W1)] == [1, 1, 1]
     assert listens(CP2, OLD_PORT) and listens(CP3, OLD_PORT)
 

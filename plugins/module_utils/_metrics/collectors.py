@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates, read_given
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
@@ -126,7 +126,7 @@ def etcd_samples(ask: etcd.Ask, endpoints: Sequence[str]) -> Iterator[Sample]:
     yield Sample("etcd_has_leader", any(one.get("leader") for one in statuses))
     for member, one in zip(voters, statuses):
         yield Sample("etcd_member_healthy", bool(one.get("leader")), {"member": member["name"] or member["id"]})
-    for alarm in ALARMS:
+    for alarm in ALARMS if any(statuses) else ():
         yield Sample("etcd_alarm", any(alarm in error for one in statuses for error in one.get("errors", [])), {"alarm": alarm})
 
 
@@ -138,7 +138,7 @@ def etcd_members(root: Path) -> Iterator[Sample]:
 
 
 def certificates(root: Path) -> Iterator[Sample]:
-    for one in read_certificates(root):
+    for one in (*read_certificates(root), *read_given(root)):
         # No client verifies a kubelet's self-signed certificate, so its expiry breaks nothing.
         if one["path"] != f"/{SELF_SIGNED}":
             yield Sample("certificate_not_before_timestamp_seconds", _seconds(one["not_before"]), {"certificate": one["name"]})

@@ -15,15 +15,20 @@ from pathlib import Path
 from typing import Iterator, NamedTuple, Optional, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names, validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import certificates_in, with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED, SIGNED_BY_CLUSTER, requests_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
+    API_SERVER_MANIFEST,
     CERTIFICATE_DATA,
     KUBELET_CERTIFICATE,
     KUBERNETES,
+    MANIFESTS,
     PKI,
     SUPER_ADMIN_KUBECONFIG,
+    flag,
     located,
 )
 
@@ -64,6 +69,10 @@ PLACES = (
 )
 AUTHORITIES = tuple(place.name for place in PLACES if place.authority)
 RENEWED_BY_KUBEADM = tuple(place.name for place in PLACES if not (place.authority or place.kubelets))
+# The API server's flags that may name the owner's files. Its own certificate needs all of its chain; of CAs that it trusts, any may be the one in use.
+PRESENTED = ("etcd-certfile", "kubelet-client-certificate", "proxy-client-cert-file", "tls-cert-file", "tls-sni-cert-key")
+TRUSTED = ("client-ca-file", "etcd-cafile", "kubelet-certificate-authority", "oidc-ca-file", "requestheader-client-ca-file")
+ISSUER = "-issuer"
 
 DUE = timedelta(days=30)
 URGENT = timedelta(days=7)
@@ -108,13 +117,38 @@ def _read(root: Path, place: Place) -> Iterator[Certificate]:
     except (FileNotFoundError, NotADirectoryError):
         return
     pem = embedded_certificate(text) if place.path.endswith(".conf") else text
-    if pem is None:
-        return
+    if pem is not None:
+        yield _described(place.name, f"/{file.relative_to(root)}", pem)
+
+
+def _described(name: str, path: str, pem: str) -> Certificate:
     try:
         since, until = (moment.strftime(TIME_FORMAT) for moment in validity(pem))
-        yield Certificate(name=place.name, path=f"/{file.relative_to(root)}", not_before=since, not_after=until, names=alternative_names(pem))
+        return Certificate(name=name, path=path, not_before=since, not_after=until, names=alternative_names(pem))
     except CertificateError:
-        yield Certificate(name=place.name, path=f"/{file.relative_to(root)}", not_before=None, not_after=None, names=[])
+        return Certificate(name=name, path=path, not_before=None, not_after=None, names=[])
+
+
+def _by_expiry(name: str, path: str, pems: list[str]) -> list[Certificate]:
+    return sorted((_described(name, path, pem) for pem in pems), key=lambda one: one["not_after"] or "")
+
+
+def read_given(root: Path) -> list[Certificate]:
+    """Return the certificates that the cluster depends on and that only its owner can replace: the issuers of its CAs, and files that flags name."""
+    found: list[Certificate] = []
+    for_pods = flag(text_of(root / MANIFESTS / "kube-controller-manager.yaml"), "root-ca-file")
+    for place in (place for place in PLACES if place.authority):
+        own = located(root, place.path)
+        chain = root / for_pods.lstrip("/") if for_pods and place.name == "ca" else own
+        found += _by_expiry(f"{place.name}{ISSUER}", f"/{chain.relative_to(root)}", with_issuers(text_of(own), text_of(chain))[1:])[:1]
+    manifest, known = text_of(root / API_SERVER_MANIFEST), {located(root, place.path) for place in PLACES}
+    for name in (*PRESENTED, *TRUSTED) if manifest else ():
+        path = (flag(manifest, name) or "").partition(",")[0]
+        file = root / path.lstrip("/")
+        if file not in known and file.is_file():
+            every = _by_expiry(name, path, certificates_in(text_of(file)) or [""])
+            found.append(every[0 if name in PRESENTED else -1])
+    return found
 
 
 def moment(text: str) -> datetime:

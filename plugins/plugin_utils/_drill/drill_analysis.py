@@ -170,6 +170,10 @@ def analyse(records: Sequence[Record], events: Sequence[tuple[str, float]]) -> F
         problems.append("the client did not end in order")
     if next((one[1] for one in records if one[0] == "k"), None) is None:
         problems.append("the writes could not be read back")
+    if not answered:
+        problems.append("no request was answered")
+    if not any(one[0] == "w" and one[3] is None for one in records):
+        problems.append("no write was acknowledged")
     return Figures(
         outage=max(parts.values()),
         requests=len(requests),

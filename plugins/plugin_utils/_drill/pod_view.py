@@ -144,6 +144,8 @@ def of_fault(fault: Fault, rounds: Sequence[Mapping[str, Any]], budget: float, l
             streams[name] = {"median": median, "worst": worst, "failed": sum(one["failed"] for one in seen), "recovered": recovered, "limit": allowed.get(name)}
             if name in allowed and (worst > allowed[name] or not recovered):
                 problems.append(f"from a pod, the {title} took {'' if recovered else 'at least '}{worst:.2f} s; the limit is {allowed[name]:g} s")
+        elif name in allowed and (name != "single" or fault.target == "worker") and not problems:
+            problems.append(f"from a pod, the {title} was not measured")
     checked = [kept["false_alarms"] for kept in rounds if kept["false_alarms"]]
     return {
         "required": any(kept["required"] for kept in rounds),

@@ -15,11 +15,24 @@ from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import STARVED, Record, lost_writes, requests_of, watch_stalled
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Judged, judged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Judged, Periods, judged
 
 # Beyond that, clocks differ: a module that reads its host's clock starts so late at the most.
 STARTS_WITHIN = 2.0
 OUTSIDE = "before, between, after"
+# Seconds for which a read stands, which is its timeout; and those of a visit that no read has to stand for.
+COVERS, UNCOVERED = 2.0, 2.0
+# Seconds of paused writes or a stalled watch that are more than an election of etcd's leader.
+LATE = 3.0
+Mark = Literal["failed", "disturbed", "late", "unknown", "ok"]
+# The first that applies, with its sign and what that means.
+MARKS: dict[Mark, tuple[str, str]] = {
+    "failed": ("✗", "the run stopped there"),
+    "disturbed": ("!", "a request failed, or a Service or URL had an outage; this alone does not fail the run"),
+    "late": ("~", f"requests were late, or writes or a watch paused for over {LATE:g} s; this does not fail the run"),
+    "unknown": ("?", "not all was measured, so an outage may have gone unseen"),
+    "ok": ("✓", ""),
+}
 
 
 class Visit(NamedTuple):
@@ -67,6 +80,10 @@ class Cost(TypedDict):
     """Those that were still open then."""
     interrupted: list[str]
     """The Services and URLs that had an outage; the action fills it in."""
+    lost_writes: int
+    unmeasured: list[str]
+    """What was not measured throughout: `reads` and `writes`; the action adds `services`, and URLs."""
+    mark: Mark
 
 
 class Costs(TypedDict):
@@ -148,7 +165,12 @@ def _failures(records: Iterable[Sequence[Record]], visits: Iterable[Visit]) -> l
 
 
 def cost(
-    hosts: Sequence[str], spans: Sequence[tuple[float, float]], segments: Sequence[Segment], failed: str = "", failures: Sequence[Judged] | None = None
+    hosts: Sequence[str],
+    spans: Sequence[tuple[float, float]],
+    segments: Sequence[Segment],
+    failed: str = "",
+    failures: Sequence[Judged] | None = None,
+    lost: Sequence[float] = (),
 ) -> Cost:
     """What was lost by requests that were begun in some spans of time, by writes that paused in them, and by a watch that told late of writes in them."""
 
@@ -165,7 +187,7 @@ def cost(
     stalls = (
         watch_stalled([one for one in segment.records if one[0] == "v" or (one[0] == "w" and inside(one[2]))], segment.end) for segment in segments
     )
-    return Cost(
+    row = Cost(
         hosts=list(hosts),
         took=round(sum(ended - began for began, ended in spans), 1),
         failed=failed,
@@ -186,7 +208,12 @@ def cost(
         kept_closed=stopping[False],
         undrained=stopping[True],
         interrupted=[],
+        lost_writes=sum(map(inside, lost)),
+        unmeasured=[] if requests else ["reads"],
+        mark="unknown",
     )
+    row["mark"] = _judge(row)
+    return row
 
 
 def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clients: Sequence[str]) -> Costs:
@@ -203,21 +230,32 @@ def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clie
     edges = [EVER[0], *(moment for visit in walk for moment in (visit.began, visit.ended)), EVER[1]]
     failures = _failures(records.values(), visits)
     gaps = list(zip(edges[::2], edges[1::2]))
-    outside = cost([OUTSIDE], gaps, segments, failures=failures)
-    rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed, failures) for visit in walk]
-    total = cost([], [EVER], segments, failures=failures)
+    missing = {client: set(lost_writes(lines)) for client, lines in records.items()}
+    lost = [one[1] for client, lines in records.items() for one in lines if one[0] == "w" and one[3] is None and one[4] in missing[client]]
+    outside = cost([OUTSIDE], gaps, segments, failures=failures, lost=lost)
+    rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed, failures, lost) for visit in walk]
+    total = cost([], [EVER], segments, failures=failures, lost=lost)
     total["took"] = round(walk[-1].ended - walk[0].began, 1) if walk else 0.0
     outside["took"] = round(_overlap(gaps, begun, max(segment.end for segment in segments)), 1) if segments else 0.0
-    return Costs(
-        visits=[*rows, *([outside] if mark_of(outside) != "✓" or outside["excused"] or outside["undrained"] else [])],
+    unchecked = [client for client in measured if not _read_back(records[client])]
+    covered = Periods((one[1], one[1] + COVERS) for segment in segments for one in segment.records if one[0] == "r")
+    for row, visit in zip(rows, walk):
+        has_gaps = not row["requests"] or visit.ended - visit.began - covered.within(visit.began, visit.ended) > UNCOVERED
+        row["unmeasured"] = ["reads"] * has_gaps + ["writes"] * (unchecked == measured)
+    # A pause that reaches into a visit is in that row.
+    paused = any(outside[figure] > max([LATE, *(row[figure] for row in rows)]) for figure in ("writes_paused", "watch_stalled"))
+    found = Costs(
+        visits=[*rows, *([outside] if outside["mark"] == "disturbed" or _late(outside) or paused or outside["undrained"] else [])],
         total=total,
         writes=sum(one[0] == "w" and one[3] is None for segment in segments for one in segment.records),
-        lost_writes=sum(len(lost_writes(lines)) for lines in records.values()),
-        unchecked=[client for client in measured if not _read_back(records[client])],
+        lost_writes=len(lost),
+        unchecked=unchecked,
         clients=measured,
         silent=[client for client in clients if client not in measured],
         doubts=[doubt for client, lines in records.items() for doubt in doubts(client, lines)],
     )
+    set_marks(found)
+    return found
 
 
 def _read_back(records: Sequence[Record]) -> bool:
@@ -251,10 +289,32 @@ def failure_reasons(records: Mapping[str, Sequence[Record]], visits: Iterable[Vi
     return found
 
 
+def _late(row: Cost) -> int:
+    return row["excused"] + row["writes_excused"] + row["service_excused"]
+
+
+def _judge(row: Cost) -> Mark:
+    applies = {
+        "failed": row["failed"],
+        "disturbed": row["interrupted"] or row["lost"] or row["writes_failed"] or row["service_lost"] or row["lost_writes"],
+        "late": _late(row) or max(row["writes_paused"], row["watch_stalled"]) > LATE,
+        "unknown": row["unmeasured"],
+    }
+    return next(mark for mark in MARKS if applies.get(mark, True))
+
+
+def set_marks(found: Costs) -> None:
+    """Mark each row by its figures, and the total as the worst."""
+    total = found["total"]
+    total["unmeasured"] = list(dict.fromkeys(what for row in (total, *found["visits"]) for what in row["unmeasured"]))
+    for row in found["visits"]:
+        row["mark"] = _judge(row)
+    total["mark"] = min(_judge(total), *(row["mark"] for row in found["visits"]), "ok", key=list(MARKS).index)
+
+
 def mark_of(row: Cost) -> str:
-    """Whether a visit has failed, has succeeded although something failed meanwhile, or has cost nothing."""
-    suffered = row.get("interrupted") or row["lost"] or row["writes_failed"] or row["service_lost"]
-    return "✗" if row["failed"] else "!" if suffered else "✓"
+    """The sign of a row."""
+    return MARKS[_judge(row)][0]
 
 
 # The columns that are left out where they would have only zeros.
@@ -265,7 +325,6 @@ TROUBLE: dict[str, Callable[[Cost], int]] = {
     "failed writes": lambda row: row["writes_failed"],
     "failed to Service": lambda row: row["service_lost"],
 }
-MARKS = {"!": "! a request failed, or a Service or URL had an outage; this alone does not fail the run", "✗": "✗ the run stopped there"}
 
 
 def tally(sent: int, noun: str, failed: int, twice: int = 0, late: int = 0) -> str:
@@ -289,7 +348,7 @@ def table(found: Costs) -> list[str]:
     body = [heads[:columns], *rows] if rows else []
     widths = [max(len(row[column]) for row in body) for column in range(columns)]
     texts = ["  ".join(cell.ljust(width) if place < 2 else cell.rjust(width) for place, (cell, width) in enumerate(zip(row, widths))).rstrip() for row in body]
-    return [*texts, *(f"({meaning})" for mark, meaning in MARKS.items() if any(row[0] == mark for row in rows))]
+    return [*texts, *(f"({sign} {meaning})" for sign, meaning in reversed(MARKS.values()) if meaning and any(row[0] == sign for row in rows))]
 
 
 def lines(found: Costs) -> list[str]:
@@ -300,7 +359,7 @@ def lines(found: Costs) -> list[str]:
 def remarks(found: Costs) -> Iterator[str]:
     """What the totals leave out."""
     total = found["total"]
-    if total["excused"] or total["writes_excused"] or total["service_excused"]:
+    if _late(total):
         yield "Late requests timed out while the whole cluster or the client was slow, and do not count as failed."
     if total["lost"] and not total["controls"]:
         yield "No API server answered a direct request, so it is not known whether the cluster itself was slow."
@@ -308,6 +367,8 @@ def remarks(found: Costs) -> Iterator[str]:
         during = [host for one in found["visits"] if one["undrained"] for host in one["hosts"]]
         where = f" ({', '.join(during)})" if during else ""
         yield f"{total['undrained']} of {total['undrained'] + total['kept_closed']} connections were still open when their API server began to stop{where}."
+    if found["clients"] and (blind := [host for one in found["visits"] if "reads" in one["unmeasured"] and one["hosts"] != [OUTSIDE] for host in one["hosts"]]):
+        yield f"No client was measuring for all or part of the visit of {listed(blind)}."
     if found["unchecked"]:
         yield f"The writes from {' and '.join(found['unchecked'])} were not read back: a lost one would not be known."
 
@@ -319,7 +380,7 @@ def summary(found: Costs) -> str:
         return "Downtime was not measured."
     reads = tally(total["requests"], "read", total["lost"], total["lost_twice"], total["excused"])
     writes = tally(found["writes"] + total["writes_failed"] + total["writes_excused"], "write", total["writes_failed"], late=total["writes_excused"])
-    kept = f"{lost} acknowledged {'write was' if lost == 1 else 'writes were'} LOST." if lost else "No acknowledged write was lost."
+    kept = f"{lost} acknowledged {'write was' if lost == 1 else 'writes were'} LOST." if lost else "" if found["unchecked"] else "No acknowledged write was lost."
     service = tally(total["service_requests"], "request", total["service_lost"], total["service_lost_twice"], total["service_excused"])
     sentences = (
         f"Kubernetes API, from {listed(found['clients'])}: {reads}; {writes}.",

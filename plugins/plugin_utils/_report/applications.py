@@ -29,6 +29,11 @@ class Applications(NamedTuple):
         outages += [(url["url"], one) for url in self.urls for one in url["outages"]]
         return sorted({name for name, one in outages if not hosts or hosts[0] in (one["visit"] or [OUTSIDE])})
 
+    def unmeasured(self, hosts: Sequence[str]) -> list[str]:
+        """`services` and the URLs, if they were not observed throughout the visit of these hosts."""
+        blind = [("services", self.services["unobserved"]), *((url["url"], url["unobserved"]) for url in self.urls)]
+        return ["services"] * (not self.services["observed"]) + [name for name, periods in blind if any(set(hosts) & set(one["visit"]) for one in periods)]
+
     def lines(self) -> list[str]:
         """As it is printed."""
         return [*service_lines(self.services), *(line for url in self.urls for line in url_lines(url))]

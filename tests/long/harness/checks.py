@@ -105,7 +105,7 @@ def assert_no_request_lost(run, drained=False):
 
     A request may fail once: those in flight are reset when the VIP moves. `drained`: the clients must have seen HAProxy close their connections.
     """
-    report(*run.lines(f"^ +node  |^[✓!✗]  |^Service|^Failed (reads|writes)|{wording.UNDRAINED}|^{wording.TOTALS}"))
+    report(*run.lines(f"^ +node  |^[✓?~!✗]  |^Service|^Failed (reads|writes)|{wording.UNDRAINED}|^{wording.TOTALS}"))
     sums = totals(run)
     for one in sums:
         assert one.reads.twice == 0, f"{run}: {one.reads.twice} reads failed twice"

@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
     AUTHORITIES,
+    ETCD_CLIENT,
+    ISSUER,
     KUBELET_SERVER,
+    PLACES,
     URGENT,
     Certificate,
     is_due,
@@ -23,8 +26,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 # In place of the days that a certificate is still valid.
 UNREADABLE, EXPIRED = -2, -1
-# By whether it is about a CA.
-ADVICE = {"run `ansible-playbook quorum.kubeadm.renew_certificates`": False, "run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate={}`": True}
+RENEW, ROTATE = "run `ansible-playbook quorum.kubeadm.renew_certificates`", "run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate={}`"
+NEW_ISSUER = "put a new CA with a valid chain into cluster_certificate_authorities"
+REPLACE = "replace {}: update cluster_files and run `ansible-playbook quorum.kubeadm.reconfigure`, or do it by hand if the file is not listed there"
 
 APPROVER_TELLS = "see `journalctl -u quorum-kubelet-certificates` on control planes, where requests are approved"
 
@@ -53,13 +57,16 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
 
 
 def _certificates(evidence: Evidence) -> Iterator[Check]:
-    every = [(host, certificate) for host in evidence.with_kubelet if host in evidence.found for certificate in evidence.found[host]["certificates"]]
+    found = {host: evidence.found[host] for host in evidence.with_kubelet if host in evidence.found}
+    every = [(host, certificate) for host, node in found.items() for certificate in (*node["certificates"], *node.get("given_certificates", ()))]
     if not every:
         return
     urgent = [one for one in every if is_urgent(one[1], evidence.now)]
     due = [one for one in every if is_due(one[1], evidence.now) and one not in urgent]
     rest = [one for one in every if one not in urgent and one not in due]
-    rows = [*_time_left(urgent, evidence.now, advise=True), *_time_left(due, evidence.now, advise=True), *_time_left(rest, evidence.now)]
+    # kubeadm's manual puts the files for someone else's etcd where it would have its own.
+    foreign = () if evidence.plan.get("etcd", {}).get("ours", True) else (ETCD_CLIENT, "etcd-ca", f"etcd-ca{ISSUER}")
+    rows = [*_time_left(urgent, evidence.now, True, foreign), *_time_left(due, evidence.now, True, foreign), *_time_left(rest, evidence.now)]
     warning = bool(due) and not urgent
     detail = ("but some are due for renewal" if warning else "") + _rows(*rows)
     yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=warning)
@@ -73,10 +80,25 @@ def _rotation(evidence: Evidence) -> Iterator[Check]:
         yield Check("No rotation of CAs is unfinished", not late, _rows(*rows), warning=not late)
 
 
-def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False) -> Iterator[str]:
+def _advice(paths: Mapping[str, str], foreign: Collection[str]) -> Iterator[str]:
+    """`paths`: of the certificates, by name."""
+    ours = [name for name in paths if name not in foreign and name.removesuffix(ISSUER) in {place.name for place in PLACES}]
+    if any(name.removesuffix(ISSUER) not in AUTHORITIES for name in ours):
+        yield RENEW
+    if any(name.endswith(ISSUER) for name in ours):
+        yield NEW_ISSUER
+    if cas := dict.fromkeys(rotation.NAMES[ca] for name in ours if (ca := name.removesuffix(ISSUER)) in AUTHORITIES):
+        yield ROTATE.format(",".join(cas))
+    if others := dict.fromkeys(path for name, path in paths.items() if name not in ours):
+        yield REPLACE.format(_listed(others))
+
+
+def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False, foreign: Collection[str] = ()) -> Iterator[str]:
     """Rows of the certificates that are valid for the same number of days, the fewest days first."""
     rows: dict[int, dict[str, list[str]]] = {}
+    paths: dict[str, str] = {}
     for host, certificate in certificates:
+        paths[certificate["name"]] = certificate["path"]
         days = max(time_left(certificate, now).days, EXPIRED) if certificate["not_after"] else UNREADABLE
         rows.setdefault(days, {}).setdefault(certificate["name"], []).append(host)
     for days, having in sorted(rows.items()):
@@ -85,6 +107,5 @@ def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, a
             together.setdefault(tuple(dict.fromkeys(hosts)), []).append(name)
         names = "; ".join(f"{_listed(names)} on {_listed(hosts)}" for hosts, names in together.items())
         said = {UNREADABLE: "cannot be read", EXPIRED: "expired"}.get(days, f"{days} day{'' if days == 1 else 's'} left")
-        cas = ",".join(rotation.NAMES[name] for name in having if name in AUTHORITIES)
-        advice = [word.format(cas) for word, concerned in ADVICE.items() if advise and any((name in AUTHORITIES) is concerned for name in having)]
+        advice = list(_advice({name: paths[name] for name in having}, foreign)) if advise else []
         yield f"{said}: {names}" + (f" ({'; '.join(advice)})" if advice else "")

@@ -29,7 +29,9 @@ def client(*changes, start=0, end=90, first=None, fails=None):
         *(["e", moment, moment, states, True] for moment, states in changes),
         *asked,
         ["a", start, end],
-        ["r", end, end, None],
+        *(["r", second, second, None] for second in range(start, end + 1)),
+        *(record for second in range(start, end) for record in (["w", second, second, None, second], ["v", second, second])),
+        ["k", list(range(end))],
         ["z", end],
     ]
 
@@ -80,7 +82,7 @@ def told(ahead=0, **clients):
         ),
         (
             client(end=60),
-            "✓✓",
+            "✓?",
             [
                 "Services were not observed for 20.0 s from 00:01:00 UTC, during the visit of w3.",
                 "In the time that was observed, no Service lost its last ready endpoint.",
@@ -123,9 +125,14 @@ def test_a_url_with_two_outages():
     assert (marks, lines[1:]) == ("!✓", [f"URL http://shop/, from w1 and w3: {figures}; longest outage 10.0 s from 00:00:18 UTC, during the visit of w1."])
 
 
-def test_a_url_that_fails_from_the_start_marks_no_visit():
-    marks, lines, _cost = told(w1=client(fails=range(90)), w3=client(fails=range(20)))
-    assert marks == "✓✓"
+def test_services_that_were_not_observed_have_no_tick():
+    marks, _lines, cost = told(w1=[one for one in client() if one[0] not in "ia"])
+    assert (marks, cost["total"]["mark"], cost["total"]["unmeasured"]) == ("??", "unknown", ["services"])
+
+
+def test_a_url_that_fails_from_the_start_is_not_measured_until_it_answers():
+    marks, lines, cost = told(w1=client(fails=range(90)), w3=client(fails=range(20)))
+    assert (marks, [row["unmeasured"] for row in cost["visits"]]) == ("?✓", [["http://shop/"], []])
     assert lines[1:] == [
         "URL http://shop/ failed from the start on w1 (refused). No request from there succeeded.",
         "URL http://shop/ failed from the start on w3 (refused). Its requests count from the first that succeeded.",

@@ -14,11 +14,16 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorum.kubeadm.plugins.action import drill_record, drill_report, drill_scene
 from ansible_collections.quorum.kubeadm.plugins.filter.drill_rounds import drill_rounds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import workloads
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import pod_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 
 from .conftest import run_action
 
 SEEN = json.loads((Path(__file__).parents[2] / "fixtures/drill/worker_powered_off.json").read_text())
+# The capture leaves the reads of the endpoint out.
+READ = ["r", SEEN["probe"][0][1], SEEN["probe"][0][1], None]
 NODES = {name: {"name": name, "control_plane": name.startswith("cp")} for name in ("cp1", "cp2", "cp3", "w1", "w2")}
 PROXY = {"holds_vip": True, "worth": None, "haproxy": {"active": True, "backends": [{"up": True}] * 3}, "keepalived": {"active": True}}
 QUIET = {"not_ready": [], "evicted": [], "excused": []}
@@ -41,8 +46,18 @@ def results(alarms=QUIET, without=""):
 def report(directory, fault, pods, mode="auto", events=SEEN["events"], **more):
     (directory / "rounds").mkdir()
     given = {"fault": fault, "scene": scene(fault, pod_view=mode, node_loss_budget=10), "events": events, "pods": pods}
-    run_action(drill_record, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": lines(SEEN["probe"])}]})
+    run_action(drill_record, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": lines([READ, *SEEN["probe"]])}]})
     return run_action(drill_report, {"directory": str(directory), "node_loss_budget": 10, **more})
+
+
+@pytest.mark.parametrize(("records", "problem"), [(SEEN["probe"], "no request was answered"), ([READ, ["k", []], ["z", 0]], "no write was acknowledged")])
+def test_a_round_without_requests_has_no_tick(records, problem):
+    assert analyse(records, SEEN["events"])["problems"] == [problem]
+
+
+def test_a_limit_is_not_held_by_what_was_not_measured():
+    kept = {"required": True, "outages": {}, "slowest_api": 0.0, "false_alarms": QUIET, "lost_dns": False, "problems": []}
+    assert pod_view.of_fault(FAULTS["worker_powered_off"], [kept], 10, {})["problems"] == ["from a pod, the Service was not measured"]
 
 
 def test_a_lost_worker_is_reported(tmp_path):

@@ -14,11 +14,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analys
 from .conftest import run_action
 
 PORT, CLOSED = "192.0.2.10:80", (0.01, "request: closed")
+SERVED = [["r", 0.5, 0.6, None], ["w", 0.5, 0.6, None, 1], ["v", 0.6, 1]]
 
 
 def report(directory, disturbed, fault="worker_powered_off", api=()):
     """Ten connections a second for 8 s. `disturbed` has the duration and failure of some, by their number."""
-    records = [["f", 0, [["192.0.2.10", 80, "http"], ["192.0.2.10", 5432, ""]]], ["b", 0.5], *api, ["k", []], ["z", 8]]
+    records = [["f", 0, [["192.0.2.10", 80, "http"], ["192.0.2.10", 5432, ""]]], ["b", 0.5], *SERVED, *api, ["k", [1]], ["z", 8]]
     for number in range(80):
         seconds, why = disturbed.get(number, (0.01, None))
         records.append(["f0", number / 10, number / 10 + seconds, why])

@@ -76,7 +76,8 @@ def test_visits_that_did_not_end(printed: list[str]) -> None:
         (["cp3"], 0.0, "it did not end"),
     ]
     assert printed[-1] == "Downtime was not measured."
-    assert [line[0] for line in printed] == [" ", "✓", "✗", "✗", "(", "D"]
+    assert [line[0] for line in printed] == [" ", "?", "✗", "✗", "(", "(", "D"]
+    assert [row["mark"] for row in (*result["cost"]["visits"], result["cost"]["total"])] == ["unknown", "failed", "failed", "failed"]
 
 
 def test_check_mode_has_nothing_to_tell(printed: list[str]) -> None:

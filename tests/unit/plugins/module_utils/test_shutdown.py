@@ -94,6 +94,16 @@ def test_traffic_leaves_before_a_pod_stops_and_one_that_stays_is_given_up(host):
     assert float((host.root / program.SERVED_UNTIL).read_text())
 
 
+@pytest.mark.parametrize(("check_mode", "did"), [(False, [(0, "SIGSTOP 7"), (0, "Ready=False"), (5, "SIGKILL 7")]), (True, [])])
+def test_the_pods_of_a_node_that_is_removed_leave_their_services_first(host, check_mode, did):
+    assert (program.withdraw(host.root, check_mode), host.did) == ((1, []), did)
+
+
+def test_a_removal_goes_on_without_an_api(host):
+    host.refused = "/api"
+    assert "timed out" in program.withdraw(host.root, False)[1][0] and not host.did
+
+
 def test_to_stop_only_the_unit_does_nothing(host):
     host.state = "degraded"
     assert host.run("stop") == []

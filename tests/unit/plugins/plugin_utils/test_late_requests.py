@@ -99,9 +99,10 @@ def test_the_report_has_both_numbers():
         *(["p", 10, 12, error, None] for error in ("service: no answer within 2 s", "connect: no answer within 2 s", "service: 504 x")),
         *(["s", 15, stopping] for stopping in (True, False, False)),
     ]
-    head, row, _legend, late, kept, totals = lines(report(*records))
+    head, row, _legend, late, kept, blind, totals = lines(report(*records))
     assert "reads  failed  late  failed writes  failed to Service" in head
     assert row.split()[4:9] == ["3", "1", "2", "1", "2"]
+    assert blind == "No client was measuring for all or part of the visit of cp1."
     assert late.startswith("Late requests timed out")
     assert kept == "1 of 3 connections were still open when their API server began to stop (cp1)."
     assert "4 reads, 1 failed, 2 late; 3 writes, 1 failed, 2 late." in totals and "drained" not in totals
@@ -112,9 +113,10 @@ def test_the_report_has_both_numbers():
 
 def test_the_report_says_what_is_not_known():
     records = [["b", -9], ["k", []], ["b", 0], ["r", 10, 12, LATE, None], *controls(60, "no answer within 60 s")]
-    *_table, direct, writes, _totals = lines(costs(VISITS, {"w1": records}, ["w1"]))
+    *_table, direct, _blind, writes, totals = lines(costs(VISITS, {"w1": records}, ["w1"]))
     assert direct.startswith("No API server answered a direct request")
     assert writes.startswith("The writes from w1 were not read back")
+    assert "was lost" not in totals
 
 
 def test_controls_are_shifted_with_the_clock():

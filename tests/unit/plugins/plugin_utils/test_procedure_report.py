@@ -148,8 +148,41 @@ def test_a_service_has_columns_of_its_own() -> None:
 
 def test_without_a_client_durations_alone_are_told() -> None:
     found = costs([Visit(("cp2",), 100.0, 110.0), Visit(("cp1",), 112.0, 120.0, "its API server is not ready")], {}, [])
-    assert lines(found) == ["   node  took", "✓  cp2   10 s", "✗  cp1    8 s", "(✗ the run stopped there)", "Downtime was not measured."]
+    legend = ["(? not all was measured, so an outage may have gone unseen)", "(✗ the run stopped there)"]
+    assert lines(found) == ["   node  took", "?  cp2   10 s", "✗  cp1    8 s", *legend, "Downtime was not measured."]
     assert lines(costs([], {}, [])) == ["Downtime was not measured."]
+
+
+def without(records: Records, kinds: str, start: float, end: float) -> Records:
+    return [one for one in records if one[0] not in kinds or not start <= one[1] < end]
+
+
+SLOW_CLUSTER: Records = [["d", second, second + 1.5, None, "cp3"] for second in range(99, 111)]
+TIMED_OUT: Records = [["r", 100 + number / 5, 102 + number / 5, "readyz: no answer within 2 s", None] for number in range(45)]
+
+
+@pytest.mark.parametrize(
+    ("records", "marks", "unmeasured"),
+    [
+        (ended(steady(95, 135), 135.5), "ok ok ok ok", []),
+        (ended(steady(95, 111), 111.5), "ok unknown unknown unknown", ["reads"]),
+        (ended([*steady(95, 102), *steady(109, 135, first=100)], 135.5), "unknown ok ok unknown", ["reads"]),
+        (steady(95, 135), "unknown unknown unknown unknown", ["writes"]),
+        (ended(without(steady(95, 135), "w", 101, 108), 135.5), "late ok ok late", []),
+        (ended(without(steady(95, 135), "w", 101, 102.5), 135.5), "ok ok ok ok", []),
+        (ended(without(steady(95, 135), "v", 113, 119), 135.5), "ok late ok late", []),
+        (ended(without(steady(95, 140), "w", 131, 138), 140.5), "ok ok ok late late", []),
+        (ended([*without(steady(95, 135), "r", 100, 109), *TIMED_OUT, *SLOW_CLUSTER], 135.5), "late ok ok late", []),
+        ([*steady(95, 135), ["k", [number for number in range(81) if number != 40]], ["z", 135.5]], "ok disturbed ok disturbed", []),
+    ],
+)
+def test_a_tick_needs_evidence(records: Records, marks: str, unmeasured: list[str]) -> None:
+    """The last mark is that of the total."""
+    found = costs(WALK, {"w3": records}, ["w3"])
+    assert [row["mark"] for row in (*found["visits"], found["total"])] == marks.split()
+    assert found["total"]["unmeasured"] == unmeasured
+    signs = {"ok": "✓", "unknown": "?", "late": "~", "disturbed": "!"}
+    assert [line[0] for line in lines(found)[1 : len(found["visits"]) + 1]] == [signs[mark] for mark in marks.split()[:-1]]
 
 
 def test_lost_writes_are_loud() -> None:

@@ -385,6 +385,23 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
     )
 
 
+@pytest.mark.parametrize(
+    ("key", "name", "advice"),
+    [
+        ("given_certificates", "ca-issuer", "(put a new CA with a valid chain into cluster_certificate_authorities; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)"),
+        ("given_certificates", "etcd-certfile", "(replace /srv/client.crt: update cluster_files and run `ansible-playbook quorum.kubeadm.reconfigure`, or"),
+        ("certificates", "apiserver-etcd-client", "(replace /srv/client.crt: update cluster_files"),
+    ],
+)
+def test_certificates_that_only_the_owner_can_replace(key: str, name: str, advice: str) -> None:
+    world = healthy()
+    world.plan["etcd"] = {"stacked": False, "ours": False}
+    world.plan["etcd_hosts"] = {}
+    world.found["cp1"][key] = [{**certificate(name, 3.5), "path": "/srv/client.crt"}]
+    check = world.verdict()[-1]
+    assert check.passed is False and check.detail.startswith(f"\n    3 days left: {name} on cp1 {advice}")
+
+
 def with_kubelets(required: bool = True, missing: tuple[str, ...] = (), days: float = 300.1) -> World:
     """A cluster whose kubelets have certificates of its CA, but for those that miss one."""
     world = healthy()
