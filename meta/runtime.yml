@@ -87,6 +87,7 @@ plugin_routing:
     proxy_server: *on_host
     recovery_exemptions: *on_host
     repair_files: *on_host
+    repair_encryption: *on_host
     replaced_control_plane: *on_host
     repair_lock: *on_host
     repository_probe: *on_host

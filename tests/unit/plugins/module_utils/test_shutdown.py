@@ -109,6 +109,13 @@ def test_to_stop_only_the_unit_does_nothing(host):
     assert host.run("stop") == []
 
 
+@pytest.mark.parametrize(("address", "leaves"), [("192.0.2.21", True), ("192.0.2.23", False)])
+def test_a_clone_does_not_take_its_original_out_of_service(host, monkeypatch, address, leaves):
+    host.write("var/lib/kubelet/kubeadm-flags.env", 'KUBELET_KUBEADM_ARGS="--node-ip=192.0.2.21"\n')
+    monkeypatch.setattr(program.handover, "addresses", lambda _run: {address})
+    assert ((15, "Ready=False") in host.run("stop")) is leaves
+
+
 def test_without_an_api_the_shutdown_goes_on(host):
     host.refused = "/api"
     assert host.run("stop") == [(5, "SIGSTOP 7"), (15, "SIGKILL 7")]
