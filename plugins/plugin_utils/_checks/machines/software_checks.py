@@ -20,6 +20,34 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bun
 OLDEST_CONTAINERD = {minor: row.oldest_containerd for minor, row in MINORS.items() if row.oldest_containerd}
 
 
+def _is_too_old(situation: Situation, version: str | None) -> bool:
+    oldest = OLDEST_CONTAINERD.get(situation.kubernetes_minor)
+    return bool(version and oldest and (release(version) or ()) < oldest and not situation.inputs.allow_old_containerd)
+
+
+def _ways_out(situation: Situation, host: Host, newest: str | None) -> str:
+    """How a host gets a containerd that will do, and how it keeps what it has. Each way is complete, so that it ends in no other refusal."""
+    inputs, there = situation.inputs, host.found["containerd"] if host.found else None
+    installed, wanted = there["version"] if there else None, inputs.containerd_version
+    oldest = ".".join(map(str, OLDEST_CONTAINERD.get(situation.kubernetes_minor, ())))
+    needs_version = _is_too_old(situation, wanted or installed)
+    is_offered = newest and not _is_too_old(situation, newest) and (needs_version or (release(wanted) or ()) <= (release(newest) or ()))
+    from_distribution = situation.containerd_source == "distribution" and is_offered
+    docker = there.get("docker") if there and there["package"] != ("containerd" if from_distribution else "containerd.io") else None
+    to_replace = [
+        *([f"remove {docker}"] if docker and not situation.keeps_containerd(host) else []),
+        *(["set cluster_containerd_source to repository"] if situation.containerd_source == "distribution" and not is_offered else []),
+        *([f"set cluster_containerd_version to {newest if from_distribution else f'{oldest} or later'}"] if needs_version else []),
+    ]
+    if situation.containerd_source == "distribution" and not (installed or newest):
+        return " and ".join(to_replace)
+    to_keep = [
+        *(["leave out cluster_containerd_version"] if wanted else []),
+        *(["set cluster_allow_old_containerd to true"] if _is_too_old(situation, installed or newest) else []),
+    ]
+    return f"{' and '.join(to_replace)}; or {' and '.join(to_keep)}{f', which keeps containerd {installed}' if installed else ''}"
+
+
 def check_containerd(situation: Situation) -> Iterator[Problem]:
     inputs, oldest = situation.inputs, OLDEST_CONTAINERD.get(situation.kubernetes_minor)
     distribution = situation.containerd_source == "distribution"
@@ -45,24 +73,23 @@ def check_containerd(situation: Situation) -> Iterator[Problem]:
             newest = containerd_candidate(situation, host) if distribution else None
             # What is installed stays, unless an exact version is wanted.
             version = inputs.containerd_version or host.found["containerd"]["version"] or newest
+            there = host.found["containerd"]
             if version is None and distribution:
                 yield Problem(host.host, "its distribution has no containerd package", "set cluster_containerd_source to repository or bundle")
             elif newest and version != host.found["containerd"]["version"] and (release(version or "") or ()) > (release(newest) or ()):
                 wrong = f"its distribution has containerd {newest}, and cluster_containerd_version is {version}"
-                yield Problem(host.host, wrong, "leave that out, or set cluster_containerd_source to repository or bundle")
+                yield Problem(host.host, wrong, _ways_out(situation, host, newest))
             elif version and oldest and (release(version) or ()) < oldest and not inputs.allow_old_containerd:
                 yield Problem(
                     host.host,
                     f"containerd {version} does not support Kubernetes {situation.version}, which requires {oldest[0]}.{oldest[1]} or later",
-                    "set cluster_containerd_version to a later one, cluster_containerd_source to repository or bundle, or cluster_allow_old_containerd to true",
+                    _ways_out(situation, host, newest),
                 )
-            there = host.found["containerd"]
-            docker = there.get("docker")
-            if docker and there["package"] != package and version != there["version"] and not situation.keeps_containerd(host):
+            elif (docker := there.get("docker")) and there["package"] != package and version != there["version"] and not situation.keeps_containerd(host):
                 yield Problem(
                     host.host,
                     f"{package} {version} would replace the package {there['package']}, and remove {docker}, which depends on it",
-                    f"leave out cluster_containerd_version, which keeps containerd {there['version']}, or remove {docker} if it is not needed",
+                    _ways_out(situation, host, newest),
                 )
 
 
