@@ -50,6 +50,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import Unreadable, download, is_url, parse_manifest, texts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
@@ -72,8 +73,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]
     def _texts(self, term: str, variables: dict[str, Any] | None) -> list[tuple[str, str]]:
         """Each manifest behind a term with what to call it."""
         if is_url(term):
-            return [(term, download(term, self.get_option("timeout")))]
-        found = self.find_file_in_search_path(variables, "files", term)
+            return [(without_login(term), download(term, self.get_option("timeout")))]
+        # Ansible's own warning would show a mistyped URL with its login.
+        found = self.find_file_in_search_path(variables, "files", term, ignore_missing=True)
         if not found:
-            raise AnsibleLookupError(f"There is no manifest {term} on the controller: write a path or a URL that is")
+            raise AnsibleLookupError(f"There is no manifest {masked(term)} on the controller: write a path or a URL that is")
         return texts(Path(found), term)

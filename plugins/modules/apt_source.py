@@ -26,7 +26,7 @@ options:
     type: str
     required: true
   uri:
-    description: The repository.
+    description: The repository. A login in the URL goes into a file in C(/etc/apt/auth.conf.d), which only root can read.
     type: str
     required: true
   suite:
@@ -86,6 +86,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import IN_TEXT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
@@ -95,6 +96,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 
 ROOT = Path("/")
+HIDDEN = f"{IN_TEXT}|(?<= login ).+"
 ASK = ["apt-get", "--quiet=2", "--yes", "--print-uris", "--no-install-recommends", "--allow-change-held-packages", "--allow-downgrades", "install"]
 
 NoKey = Refused  # its name in earlier releases
@@ -150,7 +152,7 @@ def main() -> None:
     )
     given = module.params
     source = OwnSource.of(given, ROOT)
-    key, path = source.key, source.path
+    key = source.key
     known, needed = need(given["packages"])
     files: list[TextFile] = []
     with failing(module):
@@ -159,14 +161,14 @@ def main() -> None:
             files += [TextFile(str(key), text, 0o644)] if text else []
             warn_if_expired(module, files[0].content if files else text_of(key))
         edits = unwritten([*files, *source.files(has_key=bool(files) or key.exists())])
-        superfluous = source.is_superfluous
+        unwanted = source.unwanted
         back_up(module, (file for file, _found in edits))
         if not module.check_mode:
             for file, _found in edits:
                 write(file)
-            if superfluous:
+            for path in unwanted:
                 path.unlink()
-    module.exit_json(changed=bool(edits) or superfluous, known=known, fetches=needed, diff=[difference(file, found) for file, found in edits])
+    module.exit_json(changed=bool(edits or unwanted), known=known, fetches=needed, diff=[difference(file, found, HIDDEN) for file, found in edits])
 
 
 if __name__ == "__main__":

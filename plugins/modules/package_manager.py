@@ -31,9 +31,11 @@ options:
     type: dict
     default: {}
   installs_from:
-    description: The repository from which DNF installs next. If its key expires within 30 days, a later minor version's copy of that key is imported first.
+    description:
+      - The repository from which DNF installs next. If its key expires within 30 days, a later minor version's copy of that key is imported first.
+      - The key is also imported if it or the repository needs a login, because DNF has only one login for both.
     type: str
-    choices: [kubernetes]
+    choices: [kubernetes, containerd]
     version_added: 0.14.0
   wait:
     description: Whether to wait until no package manager holds a lock. For use before C(ansible.builtin.dnf), which would wait without a timeout.
@@ -71,6 +73,7 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import login_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
@@ -79,6 +82,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repositor
     InstalledKey,
     copies_in_rpm,
     day,
+    dnf_logs_in,
     download_key,
     due,
     extended,
@@ -107,11 +111,12 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     return None
 
 
-def first_key(name: str) -> dict[InstalledKey, str]:
-    """Return the key to import before a repository's first package, where DNF would import a copy that is due."""
+def first_key(name: str, given_url: str = "") -> dict[InstalledKey, str]:
+    """Return the key to import before a repository's first package, where DNF would import a copy that is due, or send the wrong login."""
     url = not_in_rpm(name, run, ROOT)
     if not url:
         return {}
+    url = given_url or url
     download = partial(download_key, open_url, proxy=proxy_of_dnf(name, ROOT))
     try:
         offered = download(url)
@@ -119,7 +124,8 @@ def first_key(name: str) -> dict[InstalledKey, str]:
         return {}
     text = extended(offered, url, download, time.time())
     copies = copies_in_rpm(text, run)
-    key = InstalledKey(name, url, min(copies.values(), default=openpgp.expiry(offered) or 0), rpm_names=tuple(copies))
+    by_dnf = 0 if login_of(url) or dnf_logs_in(name, ROOT) else openpgp.expiry(offered) or 0
+    key = InstalledKey(name, url, min(copies.values(), default=by_dnf), rpm_names=tuple(copies))
     return {key: text} if (openpgp.expiry(text) or 0) > key.expires else {}
 
 
@@ -129,7 +135,7 @@ def main() -> None:
         argument_spec={
             "daemons": {"type": "list", "elements": "str", "choices": list(daemons.DAEMONS), "default": []},
             "key_urls": {"type": "dict", "default": {}, "no_log": False},
-            "installs_from": {"type": "str", "choices": ["kubernetes"]},
+            "installs_from": {"type": "str", "choices": ["kubernetes", "containerd"]},
             "wait": {"type": "bool", "default": False},
             "patience": {"type": "float", "default": 600},
         },
@@ -138,7 +144,7 @@ def main() -> None:
     given = module.params
     with failing(module):
         renewed = {key: text for key in due(time.time(), run, ROOT) if (text := newer_key(module, key))}
-        renewed.update(first_key(given["installs_from"]) if given["installs_from"] else {})
+        renewed.update(first_key(given["installs_from"], given["key_urls"].get(given["installs_from"], "")) if given["installs_from"] else {})
         files = daemons.exemptions([*given["daemons"], *daemons.exempt(ROOT)], ROOT) if given["daemons"] else []
         edits = unwritten([*files, *(TextFile(key.file, text, 0o644) for key, text in renewed.items() if key.file)])
         of_rpm = {key: text for key, text in renewed.items() if not key.file}

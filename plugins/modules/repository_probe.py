@@ -94,9 +94,10 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.distribution_probe import apt_cannot_get, dnf_cannot_get
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import Proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import distribution_urls, is_cached, routes, unreachable
 
 ROOT = Path("/")
 

@@ -25,11 +25,12 @@ INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for d
 WIRING = [path for directory in ("playbooks", "roles") for path in sorted((ROOT / directory).rglob("*")) if path.suffix in (".yml", ".j2")]
 
 
-def read_in(path: Path) -> set[str]:
-    """The inputs that a file names, but for what it says to people: comments and messages."""
+def read_in(path: Path, but: str = "") -> set[str]:
+    """The inputs that a file names, but for what it says to people, comments and messages, and for the arguments of a filter."""
     text = re.sub(r"(^|\s)(#|msg: [^{]).*", "", path.read_text(encoding="utf-8"))
     # The name of a module's option reads nothing.
     text = re.sub(r"(?m)^ +\w+: ", "", text)
+    text = re.sub(rf"{but}\(\w+", "", text) if but else text
     return INPUTS & set(re.findall(rf"\b{PREFIX}\w+", text))
 
 
@@ -41,7 +42,7 @@ def test_a_role_knows_no_input_of_the_cluster(path: Path) -> None:
 def test_nothing_reads_inputs_beside_the_plan_but_what_it_must_not_hold() -> None:
     """And the topology, which decides before the plan whether the hosts of the group etcd are connected to."""
     of_actions = {"cluster_gates", "cluster_bundle_mirrors", "cluster_bundle_systems", "cluster_certificate_authorities"}
-    assert of_actions | {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in (*SECRETS, "etcd_topology")}
+    assert of_actions | {name for path in WIRING for name in read_in(path, but="with_login")} == {PREFIX + name for name in (*SECRETS, "etcd_topology")}
 
 
 def test_no_playbook_registers_what_another_one_defines() -> None:

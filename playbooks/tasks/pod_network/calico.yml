@@ -5,7 +5,7 @@
     tasks_from: "{{ __pod_network_tasks | default('main') }}"
   vars:
     calico_version: "{{ plan.calico_version }}"
-    calico_manifest: "{{ plan.calico_manifest }}"
+    calico_manifest: "{{ plan.calico_manifest | quorum.kubeadm.with_login(cluster_calico_manifest | default('')) }}"
     calico_installed: "{{ plan.calico_installed }}"
     calico_pod_subnets: "{{ plan.inputs.pod_subnets }}"
     calico_encapsulation: "{{ plan.inputs.calico_encapsulation }}"

@@ -4,7 +4,7 @@
     name: quorum.kubeadm.manifests
     tasks_from: "{{ __pod_network_tasks | default('main') }}"
   vars:
-    manifests_sources: "{{ plan.inputs.pod_network_manifests }}"
+    manifests_sources: "{{ plan.inputs.pod_network_manifests | quorum.kubeadm.with_login(cluster_pod_network_manifests | default('')) }}"
     manifests_workloads: "{{ plan.inputs.pod_network_workloads }}"
     manifests_nodes: "{{ plan.present }}"
     manifests_timeout: "{{ plan.inputs.pod_network_timeout }}"

@@ -75,8 +75,7 @@ def _apt_source(given: Arguments, _warn: Warn) -> Iterator[str]:
     source = OwnSource.of(given, ROOT)
     yield from (f"install {package}" for package in given["packages"])
     yield from _written(source.files(has_key=source.key.exists()))
-    if source.is_superfluous:
-        yield f"delete {source.path}"
+    yield from (f"delete {path}" for path in source.unwanted)
 
 
 def _apt_packages(given: Arguments, _warn: Warn) -> Iterator[str]:

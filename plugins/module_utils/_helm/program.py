@@ -19,6 +19,8 @@ from urllib.parse import urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic, login_of, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import Redirects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import is_excepted
 
@@ -52,11 +54,12 @@ def is_installed(source: Source) -> bool:
     return _version(INSTALLED) == f"v{source.version}"
 
 
-def _get(url: str, proxy: Mapping[str, str]) -> bytes:
+def _get(url: str, login: Mapping[str, str], proxy: Mapping[str, str]) -> bytes:
     schemes = () if is_excepted(urlsplit(url).hostname or "", proxy.get("no_proxy", "").split(",")) else ("http", "https")
     handler = urllib.request.ProxyHandler({scheme: proxy[f"{scheme}_proxy"] for scheme in schemes if proxy.get(f"{scheme}_proxy")})
+    request = urllib.request.Request(url, headers={"Authorization": f"Basic {basic(login)}"} if login else {})
     try:
-        with urllib.request.build_opener(handler).open(url, timeout=SECONDS) as answer:
+        with urllib.request.build_opener(handler, Redirects).open(request, timeout=SECONDS) as answer:
             return bytes(answer.read())
     except (OSError, http.client.HTTPException) as error:
         raise Refused(f"Helm cannot be downloaded from {url}: {error}; correct cluster_helm_version, or write a mirror into cluster_helm_url") from None
@@ -66,8 +69,8 @@ def download(source: Source, proxy: Mapping[str, str]) -> bytes:
     """The program out of upstream's archive, which must match the checksum beside it."""
     machine = os.uname().machine
     platform = f"linux-{ARCHITECTURES.get(machine, machine)}"
-    url = f"{source.url.rstrip('/')}/helm-v{source.version}-{platform}.tar.gz"
-    checksum, archive = _get(f"{url}.sha256sum", proxy), _get(url, proxy)
+    url = f"{without_login(source.url).rstrip('/')}/helm-v{source.version}-{platform}.tar.gz"
+    checksum, archive = (_get(one, login_of(source.url), proxy) for one in (f"{url}.sha256sum", url))
     if checksum.split()[:1] != [hashlib.sha256(archive).hexdigest().encode()]:
         raise Refused(f"{url} does not match its checksum; run again, or correct the mirror")
     try:

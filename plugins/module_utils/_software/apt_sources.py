@@ -12,10 +12,13 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
+from urllib.parse import unquote
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
 
 DIRECTORY = "etc/apt/sources.list.d"
+LOGINS = "etc/apt/auth.conf.d/quorum-kubeadm-{name}.conf"
 _ONE_LINE = re.compile(r"\s*deb\s+(?:\[(?P<options>[^\]]*)\]\s+)?(?P<uri>\S+)\s+(?P<suite>\S+)(?P<components>[^#]*)")
 _OFF = ("no", "false", "without", "off", "disable", "0")
 
@@ -32,7 +35,7 @@ class Source(NamedTuple):
 
     def is_of(self, uri: str, suite: str) -> bool:
         """Tell whether it is this repository, as apt compares them."""
-        return (self.uri.rstrip("/"), self.suite) == (uri.rstrip("/"), suite)
+        return (without_login(self.uri).rstrip("/"), self.suite) == (without_login(uri).rstrip("/"), suite)
 
 
 def parse_list(text: str, file: str) -> Iterator[Source]:
@@ -76,6 +79,20 @@ def render(source: Source) -> str:
         *([f"Signed-By: {source.signed_by}"] if source.signed_by else []),
     ]
     return "".join(f"{line}\n" for line in lines)
+
+
+def render_login(uri: str) -> str:
+    """Return the entry of apt_auth.conf(5) for a repository's login; nothing without one, or if it has a space, for which that format has no escape."""
+    login = login_of(uri)
+    if not login.get("username") or re.search(r"\s", "".join(login.values())):
+        return ""
+    password = f" password {login['password']}" if login["password"] else ""
+    return f"machine {unquote(without_login(uri)).rstrip('/')}/ login {login['username']}{password}\n"
+
+
+def parse_logins(text: str) -> list[str]:
+    """Return the repositories of such entries, as URLs with their logins."""
+    return [logged_in(*entry) for entry in re.findall(r"(?m)^machine (\S+) login (\S+)(?: password (\S+))?$", text)]
 
 
 def missing(own: Source, others: list[Source]) -> Source | None:

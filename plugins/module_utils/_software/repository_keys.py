@@ -20,8 +20,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, with_login, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, parse_deb822
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, LOGINS, parse_deb822, parse_logins
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, DNF
 
 KEYRINGS = "etc/apt/keyrings"
@@ -79,7 +81,8 @@ def _of_apt(name: str, root: Path) -> Iterator[InstalledKey]:
     for source in parse_deb822(look(str(root / DIRECTORY / f"{name}.sources")).content or "", ""):
         expires = openpgp.expiry(look(str(root / file)).content or "")
         if source.signed_by == f"/{file}" and expires is not None:
-            yield InstalledKey(name, own_key_url(name, source.uri), expires, file=str(root / file))
+            logins = parse_logins(look(str(root / LOGINS.format(name=name))).content or "")
+            yield InstalledKey(name, with_login(own_key_url(name, source.uri), logins), expires, file=str(root / file))
 
 
 def _section(path: Path, name: str) -> dict[str, str]:
@@ -95,21 +98,33 @@ def _rpm_repository(name: str, root: Path) -> dict[str, str]:
     return _section(root / "etc/yum.repos.d" / REPOSITORIES[name].rpm_file, REPOSITORIES[name].rpm_id)
 
 
+def _key_of_dnf(name: str, root: Path) -> str:
+    """Return the URL of a repository's key, with the repository's login if it is on the same server."""
+    settings = _rpm_repository(name, root)
+    repository = logged_in(settings.get("baseurl", ""), settings.get("username", ""), settings.get("password", ""))
+    return with_login(next(iter(settings.get("gpgkey", "").split()), ""), [repository])
+
+
+def dnf_logs_in(name: str, root: Path) -> bool:
+    """Tell whether DNF has a login for a repository. It would send that to whichever server has the key."""
+    return "username" in _rpm_repository(name, root)
+
+
 def _in_rpm(signers: set[str], runner: Runner) -> dict[str, float]:
     listed = runner(["rpm", "--query", "--queryformat=\f%{NAME}-%{VERSION}-%{RELEASE}\n%{DESCRIPTION}\n", "gpg-pubkey"]).stdout if signers else ""
     return {entry.partition("\n")[0]: key.expires for entry in listed.split("\f") for key in openpgp.read_keys(entry) if signers & set(key.ids)}
 
 
 def _of_rpm(name: str, runner: Runner, root: Path) -> Iterator[InstalledKey]:
-    urls = _rpm_repository(name, root).get("gpgkey", "").split()
-    if not urls:
+    url = _key_of_dnf(name, root)
+    if not url:
         return
     signatures = runner(["rpm", "--query", "--queryformat=%{RSAHEADER:pgpsig} %{DSAHEADER:pgpsig} %{SIGPGP:pgpsig}\n", REPOSITORIES[name].package]).stdout
     signers = set(re.findall(r"Key ID ([0-9a-f]{16})", signatures))
     found = _in_rpm(signers, runner)
     if found:
         # Some versions of rpm keep an extended key beside the old one, and may use either.
-        yield InstalledKey(name, urls[0], min(found.values()), rpm_names=tuple(found))
+        yield InstalledKey(name, url, min(found.values()), rpm_names=tuple(found))
 
 
 def due(now: float, runner: Runner, root: Path) -> list[InstalledKey]:
@@ -142,15 +157,15 @@ def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
     if proxy:
         os.environ.update({"http_proxy": proxy, "https_proxy": proxy, "no_proxy": ""})
     try:
-        with fetch(url, timeout=30, use_proxy=proxy != DIRECT, http_agent="quorum.kubeadm") as answer:
+        with opened(fetch, url, timeout=30, use_proxy=proxy != DIRECT, http_agent="quorum.kubeadm") as answer:
             text: str = answer.read().decode("ascii", "replace")
     except (*DOWNLOAD_FAILURES, ValueError) as error:
-        raise Refused(f"{url} leads to no key: {error}") from error
+        raise Refused(f"{without_login(url)} leads to no key: {error}") from error
     finally:
         os.environ.clear()
         os.environ.update(before)
     if "-----BEGIN PGP PUBLIC KEY BLOCK-----" not in text:
-        raise Refused(f"{url} leads to no key: {'it begins with ' + repr(text[:40]) if text else 'it is empty'}")
+        raise Refused(f"{without_login(url)} leads to no key: {'it begins with ' + repr(text[:40]) if text else 'it is empty'}")
     return text
 
 
@@ -165,7 +180,7 @@ def extended(text: str, url: str, download: Callable[[str], str], now: float) ->
 
     One key signs all of Kubernetes' repositories, and upstream extends it only in those that still get releases (kubernetes/release#3818).
     """
-    parts = urlsplit(url)
+    parts = urlsplit(logged_in(without_login(url), **login_of(url)) if login_of(url) else url)
     minor = _MINOR.search(parts.path)
     for later in range(int(minor[1]) + 1, int(minor[1]) + 1 + LATER_MINORS) if minor else ():
         if (openpgp.expiry(text) or openpgp.NEVER) >= now + RENEWAL:
@@ -192,7 +207,7 @@ def own_key_url(name: str, uri: str) -> str:
 
 def not_in_rpm(name: str, runner: Runner, root: Path) -> str:
     """Return the URL of a repository's key if no package that it has signed is installed; otherwise nothing."""
-    return "" if list(_of_rpm(name, runner, root)) else next(iter(_rpm_repository(name, root).get("gpgkey", "").split()), "")
+    return "" if list(_of_rpm(name, runner, root)) else _key_of_dnf(name, root)
 
 
 def copies_in_rpm(text: str, runner: Runner) -> dict[str, float]:

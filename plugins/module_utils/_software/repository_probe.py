@@ -17,6 +17,7 @@ from urllib.error import URLError
 from urllib.parse import urljoin, urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, DNF, Proxies, is_configured, is_excepted, proxy_of_apt
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
@@ -26,11 +27,6 @@ APT_GET, APT_CACHE = "usr/bin/apt-get", "var/cache/apt/archives"
 NOT_FORWARDED = (407, 500, 502, 503, 504)
 ATTEMPTS = 2
 REDIRECTS = 5
-
-
-def without_login(url: str) -> str:
-    """Return a URL without its user and password."""
-    return re.sub(r"(?<=://)[^/]*@", "", url)
 
 
 def is_cached(package: str, version: str, root: Path) -> bool:

@@ -24,6 +24,7 @@ MODULES, SYSCTLS = "/etc/modules-load.d/quorum-kubeadm.conf", "/etc/sysctl.d/99-
 HTTP_PROXY = "/etc/containerd/proxy.env"
 POD_NETWORKS = "/etc/cni/net.d"
 REPOSITORIES = ("/etc/apt/sources.list.d", "/etc/yum.repos.d")
+APT_LOGINS = "/etc/apt/auth.conf.d"
 KUBESPRAY = f"/{KUBERNETES}/kubelet.env"
 PATTERNS = (
     *(HOSTS, HAPROXY, KEEPALIVED, *HAPROXY_CERTIFICATES.values(), HEALTH_REPORTER, SNAPSHOT_SERVICE, SNAPSHOT_TIMER),
@@ -32,6 +33,7 @@ PATTERNS = (
     *(f"/{directory}/*" for directory in (MANIFESTS, API_SERVER_FILES, PATCHES)),
     *(f"{directory}/*" for directory in (POD_NETWORKS, *REPOSITORIES)),
     f"{registries.DIRECTORY}/*/*",
+    f"{APT_LOGINS}/quorum-kubeadm-*",
 )
 # In bytes. No setting is that long.
 LARGEST = 1024 * 1024

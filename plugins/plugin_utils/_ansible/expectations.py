@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import ROLES, Call, Scope, TaskWalk, Unpredictable
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES, SECRETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.worker_view import WorkerView, worker_view
@@ -45,8 +45,9 @@ def _variables_of(role: str) -> list[str]:
     return [name for path in files for name in re.findall(rf"\b_*{role}_\w+", path.read_text(encoding="utf-8"))]
 
 
+_WITH_LOGINS = [name for name in INPUT_NAMES if name.endswith("_url")]
 # The user's variables that reach roles past the plan.
-PAST_THE_PLAN = frozenset((*(name for role in COMPARED_ROLES for name in _variables_of(role)), *(PREFIX + name for name in SECRETS)))
+PAST_THE_PLAN = frozenset((*(name for role in COMPARED_ROLES for name in _variables_of(role)), *(PREFIX + name for name in SECRETS), *_WITH_LOGINS))
 
 
 class Expected(TypedDict):

@@ -5,13 +5,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import bytecode_cache
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login, masked
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import secrecy
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 
@@ -36,8 +42,45 @@ def with_bytecode_cache(script: bytes, writes: bool = True) -> bytes:
     return script.replace(_MAIN, _PRELUDE.format(code=f"{_CACHE}\nenable(writes={writes})").encode() + _MAIN, 1)
 
 
+def require_secrecy() -> None:
+    """Playbooks have refused at their start; this is for roles and modules that are used without them."""
+    if problems := secrecy.problems():
+        raise AnsibleActionFail(str(problems[0]))
+
+
+@contextmanager
+def unlogged(connection: Any) -> Iterator[None]:
+    """Keep a connection from showing the output of commands with -vvv. It has its own copy of the action's play context."""
+    require_secrecy()
+    context: Any = getattr(connection, "_play_context", None)
+    if not hasattr(context, "no_log"):
+        raise AnsibleActionFail(f"This ansible-core cannot keep secrets out of the connection's output; {secrecy.ADVICE}")
+    shown, context.no_log = context.no_log, True
+    try:
+        yield
+    finally:
+        context.no_log = shown
+
+
+def has_logins(value: Any) -> bool:
+    """Whether a URL anywhere in a value has a login."""
+    return any(map(has_login, texts(value)))
+
+
 class HostAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
-    """Modules that are sent with pipelining use the host's bytecode cache."""
+    """Modules that are sent with pipelining use the host's bytecode cache. No module logs or shows the login of a URL that it is given."""
+
+    def _execute_module(self, *arguments: Any, **named: Any) -> Any:
+        given = named.get("module_args")
+        if has_logins(self._task.args if given is None else given):
+            named["task_vars"] = {**(named.get("task_vars") or {}), "ansible_no_target_syslog": True}
+            with unlogged(self._connection):
+                result = super()._execute_module(*arguments, **named)
+            result |= {"invocation": {}} if "invocation" in result else {}
+        else:
+            result = super()._execute_module(*arguments, **named)
+        # Also of a login that a file had before.
+        return result | {"diff": masked(result["diff"])} if has_logins(result.get("diff")) else result
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, in_data: Any = None, **named: Any) -> Any:
         if isinstance(in_data, bytes) and self._uses_cache():

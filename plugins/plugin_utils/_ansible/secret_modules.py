@@ -5,35 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import secrecy
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
-
-
-def _require_secrecy() -> None:
-    """Playbooks have refused at their start; this is for roles and modules that are used without them."""
-    if problems := secrecy.problems():
-        raise AnsibleActionFail(str(problems[0]))
-
-
-@contextmanager
-def unlogged(connection: Any) -> Iterator[None]:
-    """Keep a connection from showing the output of commands with -vvv. It has its own copy of the action's play context."""
-    _require_secrecy()
-    context: Any = getattr(connection, "_play_context", None)
-    if not hasattr(context, "no_log"):
-        raise AnsibleActionFail(f"This ansible-core cannot keep secrets out of the connection's output; {secrecy.ADVICE}")
-    shown, context.no_log = context.no_log, True
-    try:
-        yield
-    finally:
-        context.no_log = shown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction, has_logins, require_secrecy, unlogged
 
 
 class SecretAction(HostAction):
@@ -61,13 +39,13 @@ class DocumentsAction(SecretAction):
 
 
 def hidden(result: dict[str, Any]) -> dict[str, Any]:
-    """Return the result of an action so that Ansible shows it only where kubeadm's documents in it have no secrets."""
-    return always_hidden(result) if without_secrets(result) != result else {**result, "_ansible_no_log": False}
+    """Return the result of an action so that Ansible shows it only where kubeadm's documents in it have no secrets, and no URL has a login."""
+    return always_hidden(result) if without_secrets(result) != result or has_logins(result) else {**result, "_ansible_no_log": False}
 
 
 def always_hidden(result: dict[str, Any]) -> dict[str, Any]:
     """Return the result of an action so that Ansible registers it, and never shows it."""
-    _require_secrecy()
+    require_secrecy()
     return {**result, "_ansible_no_log": True}
 
 

@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import is_dns_name
@@ -70,7 +71,7 @@ def _key_faults(item: Mapping[str, Any], keys: Mapping[str, str]) -> Iterator[Fa
 
 def _source_faults(item: Mapping[str, Any]) -> Iterator[Fault]:
     chart, repository = item["chart"], item.get("repository", "")
-    if any(re.match("[a-z]+://[^/]*@", url) for url in (chart, repository)):
+    if any(map(has_login, (chart, repository))):
         yield "has a URL that contains credentials", "use the keys username and password instead"
     elif repository and not re.fullmatch(CHART_NAME, chart):
         yield f"has a repository, and the chart {chart}", f"write only the chart's name, such as {chart.rstrip('/').rpartition('/')[2]}"

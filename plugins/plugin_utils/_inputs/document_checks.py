@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault, field_advice, shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import _LABEL, as_network, is_dns_name, is_numeric_name
@@ -115,7 +116,7 @@ def _mirrors(mirrors: list[dict[str, Any]]) -> Iterator[Fault]:
             known = "url, override_path, skip_verify, ca, client_certificate, username and password"
             yield f"{registry} has {', '.join(unknown)}", f"the keys are registry, endpoints and server; those of an endpoint are {known}"
         for url in [one.get("url", "") for one in endpoints] + ([mirror["server"]] if "server" in mirror else []):
-            if re.match("[^/]*//[^/]*@", str(url)):
+            if has_login(str(url)):
                 yield f"{registry} has a URL that contains credentials", "use the keys username and password instead"
             else:
                 yield from _url(str(url))

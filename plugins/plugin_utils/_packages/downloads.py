@@ -15,7 +15,7 @@ from urllib.parse import quote, unquote
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import without_login
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages.systems import Repository, Selection
 
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}

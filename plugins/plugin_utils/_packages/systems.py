@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import unquote, urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import without_login
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import DEBIAN_LIKE, EL, EL_MAJORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs

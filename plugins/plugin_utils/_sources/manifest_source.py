@@ -17,6 +17,8 @@ import yaml
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
 from ansible.module_utils.urls import SSLValidationError, open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
@@ -64,8 +66,9 @@ def _encoded(url: str) -> str:
 
 def download(url: str, timeout: float) -> str:
     """The text behind a URL, within so many seconds; raises Unreadable."""
+    login, url = login_of(url), without_login(url)
     try:
-        with open_url(_encoded(url), timeout=timeout, http_agent="quorum.kubeadm") as answer:
+        with opened(open_url, logged_in(_encoded(url), **login) if login else _encoded(url), timeout=timeout, http_agent="quorum.kubeadm") as answer:
             return decoded(answer.read())
     except HTTPError as error:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
@@ -89,7 +92,7 @@ def texts(path: Path, source: str) -> List[Tuple[str, str]]:
 
 def documents(source: str, timeout: float = 30) -> List[KubernetesObject]:
     """The objects behind a URL or an absolute path; raises ManifestError."""
-    found = [(source, download(source, timeout))] if is_url(source) else texts(Path(source), source)
+    found = [(without_login(source), download(source, timeout))] if is_url(source) else texts(Path(source), source)
     return [document for name, text in found for document in parse_manifest(text, name)]
 
 

@@ -15,6 +15,7 @@ from urllib.error import HTTPError
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError, SSLValidationError, open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import System
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 
@@ -31,7 +32,7 @@ class NoAnswer(Exception):
 def read(url: str) -> bytes | None:
     """What is behind a URL; None where its server says that there is nothing. Raises NoAnswer."""
     try:
-        with open_url(url, timeout=PATIENCE, http_agent="quorum.kubeadm") as answer:
+        with opened(open_url, url, timeout=PATIENCE, http_agent="quorum.kubeadm") as answer:
             return bytes(answer.read())
     except HTTPError as error:
         # The store behind upstream's repository says so of everything that it does not have.

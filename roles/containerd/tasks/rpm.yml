@@ -6,18 +6,26 @@
     file: docker-ce
     description: Docker CE Stable
     # Not $releasever, which is 9.4 where a subscription is pinned to that release.
-    baseurl: "{{ __containerd_url }}/{{ __containerd_node.system.version_id.split('.')[0] }}/$basearch/stable"
-    gpgkey: "{{ __containerd_key_url }}"
+    baseurl: "{{ __containerd_access.url }}/{{ __containerd_node.system.version_id.split('.')[0] }}/$basearch/stable"
+    # DNF writes URLs into logs that everybody can read.
+    username: "{{ __containerd_access.username or omit }}"
+    password: "{{ __containerd_access.password or omit }}"
+    mode: "{{ '0600' if __containerd_access.username else omit }}"
+    gpgkey: "{{ (__containerd_key_url | quorum.kubeadm.split_login).url }}"
     gpgcheck: true
     proxy: "{{ containerd_repository_direct | ternary('', omit) }}"
     # An update of the system passes over it.
     exclude: "{{ __containerd_offered }}"
+  # The file that is replaced may have a login too.
+  no_log: true
   register: __containerd_repository
   when: containerd_source == 'repository'
 
 - name: Rpm | Wait for other package managers
   quorum.kubeadm.package_manager:
     wait: true
+    installs_from: "{{ 'containerd' if containerd_source == 'repository' else omit }}"
+    key_urls: {containerd: "{{ __containerd_key_url if containerd_source == 'repository' else '' }}"}
   when: not __containerd_stays
   register: __containerd_waited
 

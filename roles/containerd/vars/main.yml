@@ -57,6 +57,7 @@ __containerd_deb: "{{ __containerd_package }}{{ (containerd_version | length > 0
 # Every system of the EL family finds its packages under CentOS' name.
 __containerd_distribution: "{{ (__containerd_node.system.packages == 'deb') | ternary(__containerd_node.system.id, 'centos') }}"
 __containerd_url: "{{ containerd_repository_url }}/{{ __containerd_distribution }}"
+__containerd_access: "{{ __containerd_url | quorum.kubeadm.split_login }}"
 __containerd_key_url: "{{ containerd_repository_key_url | default(__containerd_url ~ '/gpg', true) }}"
 __containerd_present: "{{ __containerd_node.containerd.version | default('', true) }}"
 __containerd_programs:

@@ -3,18 +3,25 @@
   ansible.builtin.yum_repository:
     name: kubernetes
     description: Kubernetes
-    baseurl: "{{ __kubernetes_url }}/rpm/"
-    gpgkey: "{{ kubernetes_repository_key_url | default(__kubernetes_url ~ '/rpm/repodata/repomd.xml.key', true) }}"
+    baseurl: "{{ __kubernetes_access.url }}/rpm/"
+    # DNF writes URLs into logs that everybody can read.
+    username: "{{ __kubernetes_access.username or omit }}"
+    password: "{{ __kubernetes_access.password or omit }}"
+    mode: "{{ '0600' if __kubernetes_access.username else omit }}"
+    gpgkey: "{{ (__kubernetes_rpm_key_url | quorum.kubeadm.split_login).url }}"
     gpgcheck: true
     proxy: "{{ kubernetes_repository_direct | ternary('', omit) }}"
     # An update of the system passes over them; this is how upstream holds them.
     exclude: [kubelet, kubeadm, kubectl, cri-tools, kubernetes-cni]
+  # The file that is replaced may have a login too.
+  no_log: true
   register: __kubernetes_repository
 
 - name: Rpm | Wait for other package managers, and check the repository's key
   quorum.kubeadm.package_manager:
     wait: true
     installs_from: kubernetes
+    key_urls: {kubernetes: "{{ __kubernetes_rpm_key_url }}"}
   when: __kubernetes_outdated
   register: __kubernetes_waited
 

@@ -1,6 +1,8 @@
 ---
 __kubernetes_minor: "{{ kubernetes_version.split('.')[:2] | join('.') }}"
 __kubernetes_url: "{{ kubernetes_repository_url | replace('{minor}', __kubernetes_minor) }}"
+__kubernetes_access: "{{ __kubernetes_url | quorum.kubeadm.split_login }}"
+__kubernetes_rpm_key_url: "{{ kubernetes_repository_key_url | default(__kubernetes_url ~ '/rpm/repodata/repomd.xml.key', true) }}"
 # What is installed; the entry point prepare installs kubeadm alone.
 __kubernetes_programs: [kubelet, kubeadm, kubectl]
 __kubernetes_with_kubelet: "{{ 'kubelet' in __kubernetes_programs }}"

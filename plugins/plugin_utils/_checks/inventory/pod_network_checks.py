@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_man
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import without_kube_proxy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout, manifest_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import restored, written
 
 
 def _names_calico(situation: Situation) -> str:
@@ -90,7 +91,7 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
             if manifest_source.is_url(source):
                 situation.request.before_download()
             try:
-                documents = manifest_source.documents(source, timeout=10)
+                documents = manifest_source.documents(restored(source, written(situation.request.variables, name)), timeout=10)
                 if not documents:
                     yield Problem(name, f"{source} contains no object", "write the path or URL of a manifest")
                 elif settings:

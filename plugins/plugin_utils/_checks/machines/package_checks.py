@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_packages, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import restored, written
 
 
 class Wanted(NamedTuple):
@@ -50,7 +51,8 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
         if {wanted.version_input, wanted.url_input} & situation.refused_inputs:
             continue
         situation.request.before_download()
-        there = package_repository.versions(wanted.url, wanted.form, wanted.package)
+        url = restored(wanted.url, written(situation.request.variables, wanted.url_input))
+        there = package_repository.versions(url, wanted.form, wanted.package)
         if there == []:
             yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write the URL of the upstream repository, or of a mirror")
         elif there and wanted.version not in ("", *there):

@@ -12,8 +12,11 @@ import tomllib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, with_login, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import parse_logins
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import (
+    APT_LOGINS,
     CONTAINERD_UNIT,
     HTTP_PROXY,
     KUBELET_UNIT,
@@ -35,9 +38,16 @@ CONTAINERD_REPOSITORY = r"(https?://\S+)/(?:(?:debian|ubuntu)\nSuites: \w+\nComp
 
 
 def _repository(pattern: str, facts: Facts, description: Description) -> str | None:
-    """The part of a package repository's URL that a pattern captures, outside comments."""
+    """The part of a package repository's URL that a pattern captures, outside comments, with the login that the host has for it."""
     texts = [text for host in description.nodes for directory in REPOSITORIES for text in facts.directory(host, directory).values()]
-    return next((found[1] for text in texts for found in [re.search(rf"(?m)^[^#\n]*?{pattern}", text)] if found), None)
+    logins = [url for host in description.nodes for text in facts.directory(host, APT_LOGINS).values() for url in parse_logins(text)]
+    for text in texts:
+        if found := re.search(rf"(?m)^[^#\n]*?{pattern}", text):
+            section = next((part for part in re.split(r"(?m)^(?=\[)", text) if found[1] in part), "")
+            of_dnf = dict(re.findall(r"(?m)^(username|password) *= *(.+)$", section))
+            url = logged_in(found[1], **of_dnf) if "username" in of_dnf and not login_of(found[1]) else found[1]
+            return with_login(url, [one for one in logins if without_login(one).startswith(f"{url}/")])
+    return None
 
 
 def _kubernetes(facts: Facts, description: Description) -> None:
@@ -47,7 +57,8 @@ def _kubernetes(facts: Facts, description: Description) -> None:
     minor = description.get("kubernetes_version").rpartition(".")[0]
     version = rf"(?<![\d.]){re.escape(minor)}(?![\d.])"
     url = _repository(rf"(https?://\S+{version}\S*?)/(?:deb|rpm)/?(?:\s|$)", facts, description)
-    description.set(repository_url=re.sub(version, "{minor}", url) if url else None)
+    # Not in the login.
+    description.set(repository_url=re.sub(f"{version}(?![^/]*@)", "{minor}", url) if url else None)
 
 
 def _containerd_fields(host: str, facts: Facts, description: Description) -> None:

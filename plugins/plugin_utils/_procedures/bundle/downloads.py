@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import http.client
 import os
@@ -19,11 +18,13 @@ from email.utils import mktime_tz, parsedate_tz
 from pathlib import Path
 from typing import Any
 from urllib.error import HTTPError
-from urllib.parse import unquote, urlsplit
+from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic, login_of, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import Redirects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import is_excepted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Transient
@@ -43,16 +44,7 @@ def without_scheme(url: str) -> str:
 
 def public(url: str) -> str:
     """Without the login and the query, which may be a token."""
-    return re.sub("(?<=://)[^/]*@", "", url).partition("?")[0]
-
-
-def login_of(url: str) -> dict[str, str]:
-    parts = urlsplit(url)
-    return {"username": unquote(parts.username), "password": unquote(parts.password or "")} if parts.username else {}
-
-
-def basic(access: Mapping[str, Any]) -> str:
-    return base64.b64encode(f"{access['username']}:{access['password']}".encode()).decode()
+    return without_login(url).partition("?")[0]
 
 
 def _replaced(address: str, mirrors: Mapping[str, str]) -> str:
@@ -87,17 +79,6 @@ class _Proxies(urllib.request.ProxyHandler):
 
     def proxy_open(self, req: urllib.request.Request, proxy: str, type: str) -> Any:
         return None if is_excepted(urlsplit(req.full_url).hostname or "", self._exceptions) else super().proxy_open(req, proxy, type)
-
-
-class _Redirects(urllib.request.HTTPRedirectHandler):
-    """Gives a login to no other server."""
-
-    def redirect_request(self, req: urllib.request.Request, *others: Any, **named: Any) -> urllib.request.Request | None:
-        following = super().redirect_request(req, *others, **named)
-        if following and urlsplit(following.full_url)[:2] != urlsplit(req.full_url)[:2]:
-            following.remove_header("Authorization")
-            following.remove_header("Proxy-authorization")
-        return following
 
 
 def _seconds(retry_after: str) -> float:
@@ -144,7 +125,7 @@ class Downloads:
 
     def _opener(self, ca: str) -> urllib.request.OpenerDirector:
         context = system_context(ca and plain_pem(ca))
-        return urllib.request.build_opener(_Proxies(self.proxy), _Redirects, urllib.request.HTTPSHandler(context=context))
+        return urllib.request.build_opener(_Proxies(self.proxy), Redirects, urllib.request.HTTPSHandler(context=context))
 
     def _open(self, url: str, access: Mapping[str, Any], offset: int = 0) -> Any:
         asked = mirrored(url, self.mirrors)

@@ -37,10 +37,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Skipped, explained
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.pushing import Pusher, destination
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import ELSEWHERE, Skopeo, split
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.sharing import User
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store, short_hash
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, chart_source, manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, image_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import with_logins
 
 Contents = dict[tuple[str, str], list[Held]]
 # These keep the link busy while kubeadm names its images and skopeo looks them up.
@@ -96,14 +98,16 @@ def report(directories: Mapping[str, Sequence[Held]], changed: Sequence[str], ta
 class Maker:
     """One run. Its private methods are jobs."""
 
-    def __init__(self, situation: Situation, scratch: Path, say: Callable[[str], None], check: bool) -> None:
-        self.situation, self.inputs, self.scratch = situation, situation.inputs, scratch
+    def __init__(self, situation: Situation, scratch: Path, say: Callable[[str], None], check: bool, inventory: Sequence[str] = ()) -> None:
+        self.situation, self.inputs, self.scratch = situation, with_logins(situation.inputs, situation.request.variables), scratch
         self.versions = list(dict.fromkeys([*self.inputs.upgrade_path, self.inputs.kubernetes_version]))
         self.architectures = sorted(set(self.inputs.bundle_architectures))
         self.own_architecture = ARCHITECTURES[os.uname().machine]
         self.refresh, self.releases = situation.said(REFRESH), charts.releases(situation)
         self.jobs = Jobs(say, check)
-        self.store, self.downloads = Store(self.inputs.bundle_path, self.jobs), Downloads(self.inputs, self.jobs)
+        endpoint = self.inputs.endpoint_name or self.inputs.endpoint_address
+        user = User(sorted(map(os.path.realpath, inventory)), f"{self.inputs.name} at {endpoint}" if endpoint else self.inputs.name)
+        self.store, self.downloads = Store(self.inputs.bundle_path, self.jobs, user), Downloads(self.inputs, self.jobs)
         self.skopeo = Skopeo(scratch, self.downloads.proxy, self.jobs)
         self.images = Images(self.inputs, self.skopeo, self.store, self.jobs, self.refresh)
         self.mentioned: set[str] = set()

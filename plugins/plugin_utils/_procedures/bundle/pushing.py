@@ -29,8 +29,8 @@ def destination(name: str, target: str, inputs: ClusterInputs) -> Remote:
     """An image keeps its path below the target, or its whole name if that is in the target's registry already."""
     repository = split(name)[0]
     registry, _slash, path = repository.partition("/")
-    remote = at_url(f"{target.rstrip('/')}/{path}", inputs)
-    return remote._replace(repository=repository) if remote.repository.startswith(f"{registry}/") else remote
+    scheme, slashes, place = target.rstrip("/").rpartition("://")
+    return at_url(scheme + slashes + (repository if place.partition("/")[0] == registry else f"{place}/{path}"), inputs)
 
 
 def _lay_out(files: Sequence[Held], directory: Path) -> None:

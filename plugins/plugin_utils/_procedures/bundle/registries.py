@@ -21,8 +21,9 @@ from urllib.parse import urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import LONGEST, environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic, login_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import basic, login_of, mirrored, without_scheme
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import mirrored, without_scheme
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Transient
 
 STALL = 120.0
@@ -63,11 +64,14 @@ def _closeness(endpoint: str, wanted: str) -> tuple[bool, int]:
 
 
 def at_url(url: str, inputs: ClusterInputs) -> Remote:
-    """With the login and the certificates that cluster_registry_mirrors has for its host; of several, those for its path."""
+    """With the CA that cluster_registry_mirrors has for its host. A login or a client certificate is only for its endpoint's path, and stays on HTTPS."""
     host, _slash, path = without_scheme(url).partition("/")
     path = path.removeprefix("v2/")
     endpoints = [one for mirror in inputs.registry_mirrors for one in mirror["endpoints"] if urlsplit(one["url"]).netloc == host]
+    endpoints.sort(key=lambda one: one["url"].startswith("http://") != url.startswith("http://"))
     known = max(endpoints, key=lambda one: _closeness(urlsplit(one["url"]).path, f"/v2/{path}"), default={"url": ""})
+    if not _closeness(urlsplit(known["url"]).path, f"/v2/{path}")[0] or (url.startswith("http://") and not known["url"].startswith("http://")):
+        known = {key: value for key, value in known.items() if key not in ("username", "password", "client_certificate")}
     return Remote(f"{host}/{path}", {**known, **({"url": url, **login_of(url)} if "://" in url else {})})
 
 

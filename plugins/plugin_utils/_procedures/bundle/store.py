@@ -24,6 +24,7 @@ from typing import NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError, read_sums, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import sharing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
@@ -77,8 +78,8 @@ def cache_of(path: str) -> Path:
 class Store:
     """The files below cluster_bundle_path."""
 
-    def __init__(self, path: str, jobs: Jobs) -> None:
-        self._path, self._jobs = path, jobs
+    def __init__(self, path: str, jobs: Jobs, user: sharing.User | None = None) -> None:
+        self._path, self._jobs, self._user = path, jobs, user
         self.cache = cache_of(path)
         self.root = self.cache.parents[1]
         self.partial = self.cache / "partial"
@@ -178,7 +179,8 @@ class Store:
         for place, files in contents.items():
             directory = Path(bundle_layout.directory(self._path, *place))
             before, wanted = {item.path: item for item in listed_in(directory)}, {held.item.path: held.item for held in files}
-            wanted = {**{path: item for path, item in before.items() if not item.source and (directory / path).exists()}, **wanted}
+            shared = sharing.of_others(directory, self._user, before, wanted) if self._user else {}
+            wanted = {**{path: item for path, item in before.items() if not item.source and (directory / path).exists()}, **shared, **wanted}
             lacking = [held for held in files if self.sha256(directory / held.item.path) != held.item.sha256]
             is_listed = json.dumps(sorted(bundle_layout.read(str(directory)))) == json.dumps(sorted(wanted.values()))
             if lacking or not is_listed or not (directory / SUMS).exists() or read_sums(str(directory)) != {path: one.sha256 for path, one in wanted.items()}:
@@ -201,6 +203,9 @@ class Store:
                 else:
                     self._jobs.say(f"  removed {directory / path}, which the inventory no longer needs")
             bundle_layout.finish(str(directory), *place, wanted.values())
+        if self._user and not self._jobs.check:
+            for place, files in contents.items():
+                sharing.record(Path(bundle_layout.directory(self._path, *place)), self._user._replace(files=sorted(held.item.path for held in files)))
         return [str(change[0]) for change in changes]
 
     def warn_of_earlier_layout(self, contents: dict[tuple[str, str], list[Held]]) -> None:

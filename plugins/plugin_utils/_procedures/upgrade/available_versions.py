@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import with_logins
 
 
 def _in_bundles(situation: Situation, number: int) -> set[str]:
@@ -32,7 +33,7 @@ def _in_repository(situation: Situation, number: int) -> set[str]:
     if not situation.request.online:
         return set()
     situation.request.before_download()
-    url = situation.inputs.repository_url.replace("{minor}", f"1.{number}")
+    url = with_logins(situation.inputs, situation.request.variables).repository_url.replace("{minor}", f"1.{number}")
     forms = {host.found["system"]["packages"] for host in situation.nodes if host.found} & set(package_repository.FORMS)
     listed = [set(package_repository.versions(f"{url}/{form}", form, "kubeadm") or ()) for form in forms]
     return {version for version in set.intersection(*listed) if minor(version) == number} if listed else set()

@@ -114,3 +114,18 @@ def test_a_new_host_gets_its_key_without_a_warning(run_module, root):
 
 def test_a_url_without_a_scheme_gets_advice(run_module, root):
     assert name(run_module, key_url="Release.key")["msg"].endswith("Correct the URL of the repository's key, or the network access to it")
+
+
+@pytest.mark.parametrize(("login", "entry"), [("ci:zq%2F%40%23", "login ci password zq/@#"), ("zq", "login zq"), ("ci:zq%20a", None)])
+def test_only_root_can_read_a_login(run_module: RunModule, root: Path, network: Network, login: str, entry: str | None) -> None:
+    uri, logins = f"{URL.replace('://', f'://{login}@')}/", root / "etc/apt/auth.conf.d/quorum-kubeadm-kubernetes.conf"
+    # As an earlier release has left it.
+    (root / "etc/apt/sources.list.d/kubernetes.sources").write_text(f"Types: deb\nURIs: {uri}\nSuites: /\n")
+    network.answer = None
+    assert "zq" not in name(run_module, uri=uri, key_url=f"{uri}Release.key")["msg"]
+    network.answer = KEY
+    done = name(run_module, uri=uri)
+    assert done["changed"] and "zq" not in str(done["diff"]) and not name(run_module, uri=uri)["changed"]
+    assert [path.stat().st_mode & 0o777 for path in root.glob("etc/**/*.*") if path.is_file() and "zq" in path.read_text()] == [0o600]
+    assert logins.read_text() == f"machine {URL}/ {entry}\n" if entry else not logins.exists()
+    assert name(run_module)["changed"] and not logins.exists()

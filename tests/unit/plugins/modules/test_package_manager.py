@@ -221,3 +221,37 @@ def test_the_repositorys_own_copy_adds_no_other_key(run_module, root, monkeypatc
     offer_by_minor(monkeypatch, package_manager, {37: with_other["other"], 38: with_other["good"]})
     run_module("package_manager", key_urls={"kubernetes": f"{URL.replace('1.37', '1.38')}/deb/Release.key"})
     assert key.read_text() == with_other["good"] + with_other["expired"]
+
+
+def logins_sent(monkeypatch, text):
+    sent = []
+
+    def fetch(url, url_username=None, url_password=None, **_options):
+        sent.append((url, url_username, url_password))
+        return io.BytesIO(text.encode())
+
+    monkeypatch.setattr(package_manager, "open_url", fetch)
+    return sent
+
+
+def test_a_key_is_renewed_with_the_repositorys_login(run_module, root, monkeypatch, keys):
+    with_apt(root, keys["due"])
+    (root / "etc/apt/auth.conf.d").mkdir()
+    (root / "etc/apt/auth.conf.d/quorum-kubeadm-kubernetes.conf").write_text(f"machine {URL}/deb/ login ci password a/@#\n")
+    sent = logins_sent(monkeypatch, keys["good"])
+    assert run_module("package_manager")["renewed"] == ["kubernetes"] and sent == [(f"{URL}/deb/Release.key", "ci", "a/@#")]
+
+
+@pytest.mark.needs("rpmkeys")
+@pytest.mark.parametrize(
+    ("gpgkey", "given", "login"),
+    [(f"{URL}/key", "", ("ci", "a/b")), ("https://keys.test/key", "", (None, None)), ("https://keys.test/key", "https://k:l@keys.test/key", ("k", "l"))],
+)
+def test_dnf_need_not_send_the_repositorys_login_for_the_key(run_module, root, monkeypatch, keys, gpgkey, given, login):
+    (root / ".rpmmacros").write_text(f"%_dbpath {root}/db\n")
+    monkeypatch.setitem(os.environ, "HOME", str(root))
+    (root / "etc/yum.repos.d").mkdir(parents=True)
+    (root / "etc/yum.repos.d/kubernetes.repo").write_text(f"[kubernetes]\nbaseurl = {URL}/rpm/\ngpgkey = {gpgkey}\nusername = ci\npassword = a/b\n")
+    sent = logins_sent(monkeypatch, keys["good"])
+    assert [run_module("package_manager", installs_from="kubernetes", key_urls={"kubernetes": given})["changed"] for _run in range(2)] == [True, False]
+    assert set(sent) == {(gpgkey, *login)} and repository_keys.copies_in_rpm(keys["good"], run)

@@ -510,6 +510,23 @@ def test_a_mirror_of_the_packages(facts, path, text):
     assert drafted(facts).shared["repository_url"] == "https://mirror.test/k8s/v{minor}"
 
 
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"yum.repos.d/k.repo": "[a]\nusername = other\n[kubernetes]\nbaseurl = https://mirror.test/v1.37/rpm/\npassword = a/b\nusername = ci\n"},
+        {
+            "apt/sources.list.d/kubernetes.sources": "URIs: https://mirror.test/v1.37/deb/\n",
+            "apt/auth.conf.d/quorum-kubeadm-containerd.conf": "machine https://mirror.test/docker/ login other\n",
+            "apt/auth.conf.d/quorum-kubeadm-kubernetes.conf": "machine https://mirror.test/v1.37/deb/ login ci password a/b\n",
+        },
+    ],
+)
+def test_a_mirror_keeps_its_login(facts, files):
+    for path, text in files.items():
+        put(facts, "cp1", f"/etc/{path}", text)
+    assert drafted(facts).shared["repository_url"] == "https://ci:a%2Fb@mirror.test/v{minor}"
+
+
 @pytest.mark.parametrize("digest", ["", "@sha256:" + "0" * 64])
 @pytest.mark.parametrize("registry", ["example.org/calico", "example.org:5000/mirror", "quay.io/example", "quay.io/calico", "docker.io/calico", "calico"])
 def test_calico_keeps_its_mirror(facts, registry, digest):

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, checks, images, jobs, programs, pushing, registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, is_excluded, mirrored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.sharing import User
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
@@ -197,6 +198,57 @@ def test_a_login_goes_to_its_own_path_and_not_to_a_similar_one(path, login):
     endpoints = [{"url": f"https://m.test/v2/{name}", "username": name} for name in ("hub-old", "hub")] + [{"url": "https://m.test", "username": "host"}]
     inputs = ClusterInputs(registry_mirrors=[{"registry": "_default", "endpoints": endpoints}])
     assert registries.at_url(f"m.test/{path}", inputs).endpoint["username"] == login
+
+
+@pytest.mark.parametrize(
+    ("url", "login"),
+    [("https://m.test/team-a/x", "a"), ("m.test/team-a/x", "a"), ("https://m.test/team-b/x", None), ("m.test/x", None), ("http://m.test/team-a/x", None)],
+)
+def test_a_login_goes_to_no_other_path_and_not_over_plain_http(url, login):
+    endpoint = {"url": "https://m.test/v2/team-a", "username": "a", "password": "a", "client_certificate": "a", "ca": "ca"}
+    inputs = ClusterInputs(registry_mirrors=[{"registry": "_default", "endpoints": [endpoint]}])
+    found = registries.at_url(url, inputs).endpoint
+    assert [found.get(key) for key in ("username", "password", "client_certificate", "ca")] == [login, login, login, "ca"]
+    assert "username" not in pushing.destination("m.test/team-b/x:1", "m.test/team-a", inputs).endpoint
+
+
+def as_inventory(tmp_path, name, *items, cluster="kubernetes"):
+    """Make a bundle of items, each (path, name, version). Returns its files."""
+    (tmp_path / name).mkdir(exist_ok=True)
+    store = Store(str(tmp_path / "bundle"), jobs.Jobs(print), User([str(tmp_path / name)], cluster))
+    with store.locked():
+        store.assemble({("1.37.2", "amd64"): [store.write("amd64", Item(*item, "https://a.test", ""), [repr(item).encode()]) for item in items]})
+    directory = tmp_path / "bundle/1.37.2/amd64"
+    assert all((directory / path).exists() for path in read_sums(str(directory)))
+    return sorted(read_sums(str(directory)))
+
+
+A, B = ("images/a.tar", "a", "1"), ("images/b.tar", "b", "1")
+
+
+def test_a_download_stays_while_any_inventory_needs_it(tmp_path):
+    as_inventory(tmp_path, "one", A)
+    assert as_inventory(tmp_path, "two", B) == as_inventory(tmp_path, "one", A) == [A[0], B[0]]
+    assert as_inventory(tmp_path, "one", cluster="another with the same hosts file") == [A[0], B[0]]
+    assert as_inventory(tmp_path, "one") == [B[0]]
+    (tmp_path / "two").rmdir()
+    assert as_inventory(tmp_path, "two, moved", A) == [A[0]]
+
+
+@pytest.mark.parametrize(
+    ("theirs", "ours"),
+    [
+        (("bin/containerd", "containerd", "2.3.7"), ("bin/containerd", "containerd", "2.2.0")),
+        (("packages/debian-12/age_1.deb", "age", "1"), ("packages/debian-12/haproxy_1.deb", "haproxy", "1")),
+    ],
+)
+def test_what_another_inventory_needs_is_not_replaced(tmp_path, theirs, ours):
+    as_inventory(tmp_path, "one", theirs)
+    with pytest.raises(Refused, match=f"inventory {tmp_path}/one .*would lose {theirs[0]}; write another cluster_bundle_path, or delete") as refusal:
+        as_inventory(tmp_path, "two", ours)
+    assert [item[:3] for item in bundle_layout.read(str(tmp_path / "bundle/1.37.2/amd64"))] == [theirs]
+    Path(str(refusal.value).partition("delete ")[2].split()[0]).unlink()
+    assert as_inventory(tmp_path, "two", ours) == [ours[0]]
 
 
 def test_an_archive_names_its_image_as_the_pod_does(tmp_path):
