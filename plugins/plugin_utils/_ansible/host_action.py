@@ -15,7 +15,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import bytecode_cache
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login, masked
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import secrecy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
@@ -93,5 +93,5 @@ class HostAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
         """Read here because modules run before there is a plan. A value that the plan will refuse counts as off."""
         variables, delegate = self._templar.available_variables, self._task.delegate_to
         hosts = [variables, variables["hostvars"][delegate]] if delegate and delegate in variables["hostvars"] else [variables]
-        readings = (read(DEFINITIONS[INPUT], resolved(host, [INPUT], self._templar.template)[INPUT]) for host in hosts if INPUT in host)
+        readings = (read(DEFINITIONS[INPUT], resolved(host, [INPUT], bounded(self._templar))[INPUT]) for host in hosts if INPUT in host)
         return all(is_on and not faults for is_on, faults in readings)

@@ -19,6 +19,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import normalise
 
@@ -91,12 +93,12 @@ def read(bundle: str) -> list[Item]:
     """The list of a directory; empty if it has none."""
     path = Path(bundle, CONTENTS)
     try:
-        listed = json.loads(path.read_bytes())
+        listed = json.loads(read_file(path, INPUT))
         if listed["format"] <= FORMAT:
             return [Item(**{key: value for key, value in item.items() if key in Item._fields}) for item in listed["items"]]
     except (FileNotFoundError, NotADirectoryError):
         return []
-    except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
+    except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
         raise BundleError(f"{CONTENTS} cannot be read: {error}") from error
     raise BundleError(f"{CONTENTS} has format {listed['format']}, which needs a later release of the collection")
 

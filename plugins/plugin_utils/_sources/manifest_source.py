@@ -17,12 +17,15 @@ import yaml
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
 from ansible.module_utils.urls import SSLValidationError, open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file, read_stream
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE, SMALLER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.mentioned_images import mentioned_images
 
 # The C parser reads a manifest of 10,000 lines in a fraction of the pure one's seconds.
@@ -69,7 +72,7 @@ def download(url: str, timeout: float) -> str:
     login, url = login_of(url), without_login(url)
     try:
         with opened(open_url, logged_in(_encoded(url), **login) if login else _encoded(url), timeout=timeout, http_agent="quorum.kubeadm") as answer:
-            return decoded(answer.read())
+            return decoded(read_stream(answer))
     except HTTPError as error:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
     except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, ValueError) as error:
@@ -81,11 +84,13 @@ def texts(path: Path, source: str) -> List[Tuple[str, str]]:
     """The manifests in a file or in a directory, by name, each with what to call it; raises ManifestError."""
     try:
         if not path.is_dir():
-            return [(source, decoded(path.read_bytes()))]
+            return [(source, decoded(read_file(path)))]
         files = sorted(entry for entry in path.iterdir() if entry.suffix in SUFFIXES)
         if not files:
             raise ManifestError(f"The directory {source} on the controller holds no manifest (*.yaml, *.yml, *.json)")
-        return [(str(entry), decoded(entry.read_bytes())) for entry in files]
+        if sum(entry.stat().st_size for entry in files) > FILE.size:
+            raise ManifestError(f"The directory {source} on the controller {FILE.too_large}")
+        return [(str(entry), decoded(read_file(entry))) for entry in files]
     except (OSError, UnicodeDecodeError) as error:
         raise ManifestError(f"{source} cannot be read on the controller: {error}") from error
 
@@ -98,6 +103,8 @@ def documents(source: str, timeout: float = 30) -> List[KubernetesObject]:
 
 def parse_manifest(text: str, source: str) -> List[KubernetesObject]:
     """The objects of a manifest's text; errors name the source."""
+    if found := yaml_excess(text):
+        raise ManifestError(f"{source} {found.wrong}; {SMALLER}")
     try:
         return flatten(yaml.load_all(text, Loader=ManifestLoader), source)
     except yaml.YAMLError as error:

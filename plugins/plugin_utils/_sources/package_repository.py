@@ -9,12 +9,14 @@ Nodes may have a way to it that the controller lacks, and the other way round: o
 from __future__ import annotations
 
 import gzip
+import io
 import re
 from urllib.error import HTTPError
 
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError, SSLValidationError, open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import System
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
@@ -33,7 +35,7 @@ def read(url: str) -> bytes | None:
     """What is behind a URL; None where its server says that there is nothing. Raises NoAnswer."""
     try:
         with opened(open_url, url, timeout=PATIENCE, http_agent="quorum.kubeadm") as answer:
-            return bytes(answer.read())
+            return read_stream(answer)
     except HTTPError as error:
         # The store behind upstream's repository says so of everything that it does not have.
         if error.code in (404, 410) or (error.code == 403 and re.match("https?://pkgs[.]k8s[.]io/", url)):
@@ -43,11 +45,15 @@ def read(url: str) -> bytes | None:
         raise NoAnswer from error
 
 
+def _decompressed(index: bytes) -> bytes:
+    return read_stream(gzip.open(io.BytesIO(index)))
+
+
 def _index_of_deb(url: str) -> str | None:
     for name in ("Packages", "Packages.gz"):
         found = read(f"{url}/{name}")
         if found is not None:
-            return (gzip.decompress(found) if name.endswith(".gz") else found).decode("utf-8", "replace")
+            return (_decompressed(found) if name.endswith(".gz") else found).decode("utf-8", "replace")
     return None
 
 
@@ -59,7 +65,7 @@ def _index_of_rpm(url: str) -> str | None:
     found = read(f"{url}/{primary[1]}") if primary else None
     if found is None:
         raise NoAnswer
-    return gzip.decompress(found).decode("utf-8", "replace")
+    return _decompressed(found).decode("utf-8", "replace")
 
 
 FORMS = {

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import TEXT_LOADER, yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -49,8 +50,11 @@ def entries_of(index: str, chart: str, version: str, source: str) -> list[Mappin
     """A version of a chart in the index of a repository, which may list it more than once."""
     # An index can have tens of megabytes, of which only the chart's part is parsed where it is indented as Helm does.
     part = re.search(rf"(?ms)^  {re.escape(chart)}:\n.*?(?=^(  )?[^\s#-]|\Z)", index)
+    text = f"entries:\n{part[0]}" if part else index
+    if excess := yaml_excess(text):
+        raise Refused(f"{source} {excess.wrong}; write the path of a copy as the chart")
     try:
-        entries = yaml.load(f"entries:\n{part[0]}" if part else index, Loader=getattr(yaml, "CBaseLoader", yaml.BaseLoader))["entries"].get(chart, [])
+        entries = yaml.load(text, Loader=TEXT_LOADER)["entries"].get(chart, [])
         versions = [entry["version"] for entry in entries if entry.get("urls")]
     except (yaml.YAMLError, KeyError, TypeError, AttributeError):
         raise Refused(f"{source} is not the index of a chart repository; correct the URL") from None

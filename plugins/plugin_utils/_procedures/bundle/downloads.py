@@ -22,6 +22,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic, login_of, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import Redirects
@@ -31,7 +32,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 
 STALL = 60.0
 CHUNK = 1 << 18
-LARGEST_TEXT = 1 << 27
 
 
 class WrongChecksum(Refused):
@@ -150,8 +150,8 @@ class Downloads:
                 for chunk in _chunks(answer, self.source(url)):
                     content += chunk
                     self._jobs.proceed(len(chunk))
-                    if len(content) > LARGEST_TEXT:
-                        raise Refused(f"{self.source(url)} has more than {LARGEST_TEXT >> 20} MiB; correct the URL")
+                    if len(content) > FILE.size:
+                        raise Refused(f"{self.source(url)} {FILE.too_large}; correct the URL")
             return bytes(content)
 
         return self._jobs.retried(attempt)
