@@ -32,7 +32,7 @@ options:
     type: str
     default: etcd
   keep:
-    description: How many snapshots of this name to keep, this one included.
+    description: How many snapshots of this name to keep, this one included. Those of another cluster stay.
     type: int
     default: 2
   keep_versions:
@@ -116,8 +116,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external, upgrade_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints, patiently
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch, revision, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, revision
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 
@@ -172,11 +173,11 @@ def main() -> None:
                 written = external.fetch_snapshot(elsewhere, path, params["timeout"], ROOT)
             else:
                 written = patiently(lambda: fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1))
+            require_usable(path)
             status = tried(path, run) if trial else None
             last = status.revision if status else revision(path) if elsewhere else None
-            old = surplus(directory, f"{params['name']}-", max(params["keep"], 1), TIME)
-            old += upgrade_snapshots.outdated(path, params["keep_versions"], ROOT) if params["keep_versions"] > 0 else []
-            old = list(dict.fromkeys(old))
+            outdated = upgrade_snapshots.outdated(path, params["keep_versions"], ROOT) if params["keep_versions"] > 0 else []
+            old = replaced(path, f"{params['name']}-", params["keep"], outdated)
             for snapshot in old:
                 snapshot.unlink()
     except BusyError as error:

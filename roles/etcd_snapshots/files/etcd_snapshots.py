@@ -15,7 +15,8 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
@@ -62,9 +63,10 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
         path = directory / f"{PREFIX}{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(began))}.db"
         size = fetch(endpoint, path, context).size
         now = time.time()
-    for old in surplus(directory, PREFIX, keep, TIME):
+    require_usable(path)
+    for old in replaced(path, PREFIX, keep):
         old.unlink()
-    write(metrics_file, metrics(now, now - began, size, len(surplus(directory, PREFIX, 0, TIME))))
+    write(metrics_file, metrics(now, now - began, size, len(list(directory.glob(f"{PREFIX}{TIME}.db")))))
     print(f"{path}: {size / 2**20:.1f} MiB in {now - began:.1f} s")
 
 

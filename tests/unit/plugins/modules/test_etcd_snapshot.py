@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import exclusively
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_snapshot
 
+from ..module_utils.test_snapshot_retention import OF_A_CLUSTER
 from .conftest import RunModule
 
 
@@ -31,7 +32,7 @@ def test_it_does_not_work_beside_that_of_a_killed_run(run_module: RunModule, tmp
 @pytest.mark.parametrize(("check_mode", "count"), [(False, 1893), (True, None)])
 def test_the_number_of_keys_keeps_its_released_name(run_module, tmp_path, monkeypatch, check_mode, count):
     def fetch(_endpoint, path, *_arguments, **_named):
-        path.touch()
+        path.write_bytes(OF_A_CLUSTER)
         return SimpleNamespace(sha256="")
 
     monkeypatch.setattr(etcd_snapshot, "ROOT", tmp_path)
