@@ -87,7 +87,10 @@ def test_a_build_and_a_reset_leave_only_what_the_table_lists(cluster, tmp_path, 
     found = []
     addons.make_bundle("helm")
     cluster.inventory.update(**made_inputs(tmp_path, Company(tmp_path_factory.mktemp("company"))))
-    CP1.run("mkdir", DESTINATION)
+    # A container has no further disk, and the uploader refuses a tmpfs.
+    layers = {name: f"/dev/shm/{name}" for name in ("lowerdir", "upperdir", "workdir")}
+    CP1.run("mkdir", DESTINATION, *layers.values())
+    CP1.run("mount", "--types=overlay", f"--options={','.join(map('='.join, layers.items()))}", "storage", DESTINATION)
     save("fresh")
 
     cluster.run("site")

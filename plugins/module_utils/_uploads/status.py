@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import UPLOAD_SETTINGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import archives
 
 TIMER = "quorum-snapshot-uploads.timer"
 SETTINGS = UPLOAD_SETTINGS.lstrip("/")
@@ -23,8 +24,25 @@ DIRECTORY = SETTINGS.rpartition("/")[0]
 STATUS, RUNNING = f"{DIRECTORY}/status.json", f"{DIRECTORY}/running"
 INTERRUPTED = "the upload was interrupted"
 
+# File systems whose files are gone after a reboot, as `stat` names them.
+IN_MEMORY = ("tmpfs", "ramfs")
+# Seconds for storage to answer, and how many of its newest archives are listed.
+PATIENCE, LISTED = 20, 1000
 
-class Uploads(TypedDict):
+
+class Storage(TypedDict):
+    """What a host sees in a destination that is a directory."""
+
+    archives: list[str]
+    """With those that are being written."""
+    problem: str
+
+
+class _OfDirectories(TypedDict, total=False):
+    storage: Storage
+
+
+class Uploads(_OfDirectories):
     """Times are in UTC, ISO 8601."""
 
     installed: bool
@@ -71,9 +89,29 @@ def attempt(root: Path) -> Iterator[dict[str, Any]]:
         step_records.store(root / STATUS, {**status, "unfinished": False})
 
 
-def read_uploads(runner: Runner, root: Path) -> Uploads:
+def read_storage(directory: Path, runner: Runner) -> Storage:
+    """By commands, which can be stopped when a file server does not answer."""
+    bounded = ["timeout", "--signal=KILL", str(PATIENCE)]
+    listed = runner([*bounded, "ls", "--almost-all", "--literal", f"{directory}/"])
+    if listed.rc:
+        return Storage(archives=[], problem=f"{directory} cannot be read: {listed.stderr.strip().rpartition(': ')[2] or 'the storage does not answer'}")
+    kind = runner([*bounded, "stat", "--file-system", "--format=%T", f"{directory}/"]).stdout.strip()
+    found = archives(name.removeprefix(".").removesuffix(".partial") for name in listed.stdout.splitlines())
+    problem = f"{directory} is in memory ({kind}), so its archives are lost with the host: mount storage there that all control planes share"
+    return Storage(archives=list(map(str, found[-LISTED:])), problem=problem if kind in IN_MEMORY else "")
+
+
+def _directory(root: Path) -> Path | None:
+    with contextlib.suppress(FileNotFoundError, KeyError, ValueError):
+        destination = json.loads((root / SETTINGS).read_bytes())["destination"]
+        return root / destination.lstrip("/") if destination.startswith("/") else None
+    return None
+
+
+def read_uploads(runner: Runner, root: Path, thorough: bool = False) -> Uploads:
+    """thorough: also look into a destination that is a directory."""
     timer, status = root / "etc/systemd/system" / TIMER, _read(root)
-    return Uploads(
+    found = Uploads(
         installed=timer.exists() or (root / DIRECTORY).exists(),
         scheduled=timer.exists() and runner(["systemctl", "is-active", TIMER]).rc == 0,
         programs=[name for name in ("age", "rclone") if any(shutil.which(str(root / path[1:] / name)) for path in SEARCH_PATH.split(":"))],
@@ -82,3 +120,6 @@ def read_uploads(runner: Runner, root: Path) -> Uploads:
         due=next_due(timer, status.get("last"), runner) if timer.exists() else None,
         problem=status.get("problem", ""),
     )
+    if thorough and (directory := _directory(root)):
+        found["storage"] = read_storage(directory, runner)
+    return found

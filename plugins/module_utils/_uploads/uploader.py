@@ -21,7 +21,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import IO, Any, Callable, Collection, Iterator, Mapping, Sequence, cast
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part
@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archiv
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
@@ -60,6 +61,8 @@ def checked_destination(settings: Mapping[str, Any], root: Path) -> Destination:
         destination.names()
         if destination.path.stat().st_dev in (root.stat().st_dev, (root / status.DIRECTORY).stat().st_dev):
             raise Refused(f"{destination.path} is on this host's own file system: mount the storage there")
+        if problem := status.read_storage(destination.path, run)["problem"]:
+            raise Refused(problem)
     return destination
 
 
@@ -89,7 +92,10 @@ def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Pa
     with etcd_lock.turn(context, url):
         taken = _now()
         written = etcd.patiently(lambda: etcd_snapshot.fetch(url, database, context, copies=2))
+    require_usable(database)
     contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
+    if not contents["cluster"]["documents"]["cluster"]:
+        raise Refused("the ConfigMap kubeadm-config is missing, without which an archive cannot be restored: run quorum.kubeadm.repair")
     snapshot = {"taken": taken.strftime(archive.TIME), "revision": etcd_snapshot.revision(database), "size": database.stat().st_size, "sha256": written.sha256}
     description = archive.describe({**snapshot, "keys": None}, contents["cluster"], socket.gethostname(), ca_hash, PART, encrypted=False)
     with encrypting(path, recipients) as pipe:

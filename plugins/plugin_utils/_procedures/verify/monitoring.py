@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
@@ -16,6 +17,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 OVERDUE = timedelta(hours=1)
 # Those that the role renewal_timer stores on the hosts.
 RENEWAL_FIELDS = ("certificateValidityPeriod", "encryptionAlgorithm")
+
+
+def _storage(found: Mapping[str, Mapping[str, Any]], newest: str) -> list[str]:
+    """A directory is shared only if every control plane sees there the archive that one of them has uploaded last."""
+    seen = {host: one["storage"] for host, one in found.items() if "storage" in one}
+    lost = "the newest archive is not in the directory: mount the same storage there on all control planes"
+    problems = {host: one["problem"] or (lost if newest and newest not in one["archives"] else "") for host, one in seen.items()}
+    return _together((host, problem) for host, problem in problems.items() if problem and problem != found[host]["problem"])
 
 
 def _uploads(evidence: Evidence) -> Iterator[Check]:
@@ -28,6 +37,7 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
     if due and evidence.now - datetime.fromisoformat(due) > OVERDUE:
         problems.append(f"the archive that was due at {due} is missing")
     _taken, newest = max(((one["last"], one["url"]) for one in found.values() if one["last"]), default=("", ""))
+    problems += _storage(found, newest.rpartition("/")[2])
     state = f"the newest is {newest}" if newest else "none has been uploaded yet"
     failed = [host for host, one in found.items() if one["problem"]]
     advice = f"{state}; to upload now, run `systemctl start quorum-snapshot-uploads` on {_listed(failed) if failed else 'a control plane'}"

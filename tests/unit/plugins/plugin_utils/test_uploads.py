@@ -8,12 +8,13 @@ from __future__ import annotations
 import json
 import socket
 import subprocess
+import tempfile
 import threading
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status, uploader
@@ -216,6 +217,42 @@ def test_verify(changes, passed, words):
         found["uploads"] = {"scheduled": True, "last": f"{NOW:%FT%TZ}", "url": "s3://a/b", "due": f"{NOW:%FT%TZ}", "problem": "", **changes}
     (check,) = (one for one in world.verdict() if one.name.startswith("Archives"))
     assert (check.passed, check.warning, words in check.detail) == (passed, "last" in changes, True)
+
+
+def verdict_on(tmp_path, uploaded):
+    """Of control planes whose directory /mnt is in tmp_path/HOST, and of which cp1 has uploaded this archive."""
+    world = healthy()
+    world.plan["inputs"]["snapshot_destination"] = "/mnt"
+    for host in ("cp1", "cp2", "cp3"):
+        lay_out(tmp_path / host, {status.SETTINGS: json.dumps({"destination": "/mnt"})})
+        last = {"last": f"{NOW:%FT%TZ}", "url": f"/mnt/{uploaded}"} if host == "cp1" and uploaded else {}
+        world.found[host]["uploads"] = {**status.read_uploads(run, tmp_path / host, thorough=True), "scheduled": True, **last}
+    (check,) = (one for one in world.verdict() if one.name.startswith("Archives"))
+    return check
+
+
+@pytest.mark.needs("linux")
+def test_verify_needs_every_control_plane_to_see_the_newest_archive(tmp_path, monkeypatch):
+    monkeypatch.setattr(status, "IN_MEMORY", ())
+    lay_out(tmp_path, {f"cp1/mnt/{name(0)}": "", f"cp2/mnt/{name(-1)}": ""})
+    check = verdict_on(tmp_path, name(0))
+    assert not check.passed
+    assert "cp2: the newest archive is not in the directory" in check.detail and "cannot be read: No such file or directory" in check.detail
+    # cp3 was read just before the upload ended.
+    lay_out(tmp_path, {f"cp2/mnt/{name(0)}": "", f"cp3/mnt/.{name(0)}.partial": ""})
+    assert verdict_on(tmp_path, name(0)).passed
+
+
+@pytest.mark.needs("linux", "age")
+def test_a_directory_in_memory_fails_verify_before_any_upload_and_takes_none(tmp_path):
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
+        for host in ("cp1", "cp2", "cp3"):
+            (tmp_path / host).mkdir()
+            (tmp_path / host / "mnt").symlink_to(memory)
+        check = verdict_on(tmp_path, "")
+        assert not check.passed and "is in memory (tmpfs)" in check.detail
+        with pytest.raises(Refused, match="is in memory"):
+            uploader.checked_destination({"destination": memory, "s3": {}, "proxy": {}}, tmp_path / "cp1")
 
 
 def test_the_newest_archive_is_of_the_cluster_that_the_hosts_belong_to_or_of_its_restored_successor():
