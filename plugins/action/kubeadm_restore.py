@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vau
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import with_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption
 
 
@@ -34,7 +35,8 @@ class ActionModule(SecretAction):
                 described = arguments.get("cluster_configuration", {})
                 etcd = described.get("etcd") or {}
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):
-                    arguments[name] = yaml.safe_load(document)
+                    arguments[name] = yaml.safe_load(document) if document else arguments.get(name, {})
+                arguments["cluster_configuration"] = with_endpoint(arguments["cluster_configuration"], described)
                 if any(name.lstrip("/") not in RESTORED for name in archive.contents["files"]):
                     arguments["cluster_configuration"] = with_encryption(arguments["cluster_configuration"], described)
                 # A dedicated etcd may have other addresses now. Its first host gets the data, and the control plane the keys.

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -15,13 +16,15 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import Contents, describe, part_count, taken_at
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import history
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import missing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.archive_retention import retention
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import snapshot_in
 
 
 class ActionModule(SecretAction):
@@ -56,11 +59,30 @@ class ActionModule(SecretAction):
 
         try:
             archive.write(path, description, contents, parts(), (lambda text: vault.encrypt(self._loader, text)) if given["encrypt"] else None)
-            removed = archive.surplus(directory, description["cluster"], given["keep"], path, history(contents["files"])["certificates"])
-            for old in removed:
-                old.unlink()
         except (RefusedValue, OSError) as error:
             raise AnsibleActionFail(f"{path} cannot be written on the controller: {error}") from error
-        size = path.stat().st_size
-        print_lines(archive.written(path, description, size, removed), constants.COLOR_OK)
-        return {**result, "changed": True, "path": str(path), "size": size, "removed": [str(old) for old in removed]}
+        decrypt = partial(vault.decrypt_own if given["encrypt"] else vault.decrypt, self._loader)
+        try:
+            new = archive.Archive(path, decrypt)
+            # With an external CA, or someone else's etcd, the database is still of use.
+            if missing(contents["files"]):
+                new.verify()
+            else:
+                snapshot_in(new)
+        except RefusedValue as error:
+            raise AnsibleActionFail(f"restore could not use the new archive, so no older one was removed: {error}") from error
+        found = retention(new, given["keep"], decrypt)
+        try:
+            for old in found.surplus:
+                old.unlink()
+        except OSError as error:
+            raise AnsibleActionFail(f"{path} was written, but older archives cannot be removed: {error}") from error
+        size, doubts = path.stat().st_size, list(found.doubts())
+        kept = [f"  kept       {', '.join(one.name for one in found.closed)}: not opened by this password"] if found.closed else []
+        print_lines([*archive.written(path, description, size, found.surplus, doubts), *kept], constants.COLOR_WARN if doubts else constants.COLOR_OK)
+        if found.closed and not found.confirmed:
+            raise AnsibleActionFail(
+                f"this vault password opens none of the cluster's earlier archives, so none was removed. If it was mistyped, delete {path}, and run again "
+                "with the right one. If you have changed it, run again with the same password"
+            )
+        return {**result, "changed": True, "path": str(path), "size": size, "removed": [str(old) for old in found.surplus]}

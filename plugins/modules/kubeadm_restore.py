@@ -47,7 +47,7 @@ options:
         are those that this node has.
     type: path
   cluster_configuration:
-    description: Fields of kubeadm's ClusterConfiguration; those in the archive count in their place.
+    description: Fields of kubeadm's ClusterConfiguration; those in the archive count in their place, except for the endpoint.
     type: dict
     required: true
   kubelet_configuration:
@@ -138,7 +138,7 @@ size:
   type: int
   version_added: 0.20.0
 record:
-  description: The snapshot's C(revision), the C(first_revision) of the restored etcd, and the C(uid) of the namespace C(kube-system).
+  description: The snapshot's C(revision) and C(sha256), the C(first_revision) of the restored etcd, and the C(uid) of the namespace C(kube-system).
   returned: with O(phase=prepared), on the host that gets the data
   type: dict
   version_added: 0.20.0
@@ -158,6 +158,7 @@ from typing import Any, Callable, Mapping, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import restored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node, restored_trust, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RESTARTING, start_limit
@@ -254,6 +255,7 @@ def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
         etcdutl.restore(program, snapshot, staged / restored_node.DATA, place(params, datetime.now(timezone.utc)), runner, has_hash(snapshot), params["bump"])
         revision = etcdutl.status(program, snapshot, runner).revision
     record = restored_node.Record(revision=revision, first_revision=revision + params["bump"], uid=snapshot_contents.read(snapshot).uid)
+    record["sha256"] = etcd_snapshot.verify(snapshot).sha256 if has_hash(snapshot) else ""
     return {"changed": True, "revision": revision, "size": snapshot.stat().st_size, "record": record}
 
 
@@ -299,14 +301,18 @@ def _super_admin(root: Path) -> Kubectl:
 
 
 def exempt(root: Path) -> list[str]:
-    """Exempt the restore from admission rules as soon as the API server answers, which may need that to become ready; return the warnings."""
+    """Exempt the restore from admission rules as soon as the API server answers, which may need that to become ready; return the warnings.
+
+    Then, before kubelets start pods from them, point the objects at the endpoint.
+    """
     kubectl = _super_admin(root)
     try:
         # Before anything is written to other data than the snapshot's.
         restored_node.verify_served(kubectl, root)
         warnings = exemptions.warnings(exemptions.exempt(kubectl.within()))
         restored_trust.note_stale_data(kubectl.within(), root)
-        return warnings
+        own = read_control_plane(root)
+        return warnings + restored_objects.follow(kubectl.within(), f"https://{own.endpoint}", own.api_server.url)
     except KubectlError as error:
         logged = static_pods.last_words(static_pods.KUBE_APISERVER, root)
         raise KubectlError(f"the restored API server does not answer: {error}. See `journalctl -u kubelet`. Its last log lines: {logged}") from None

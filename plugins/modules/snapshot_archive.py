@@ -16,6 +16,7 @@ description:
     Writes them to one tar file with mode 0600.
   - The run's vault password encrypts the keys, the documents, and a random key that encrypts the database in parts. Memory use therefore does not depend on
     the database's size, and the database is never stored unencrypted on the controller.
+  - Reads the archive back before it removes older ones, and removes only those that its password opens. Fails if that is none of them.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.internal

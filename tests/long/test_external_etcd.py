@@ -109,7 +109,7 @@ def test_someone_elses_etcd_is_used_and_left_alone(cluster, vault, tmp_path):
     report(*cluster.run("verify").says("^✓ The external etcd is healthy").lines("etcd"))
 
     cluster.refuses("etcd_defragment").says("someone else maintains etcd")
-    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path).says("verified by its hash")
+    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path).says("taken .*; revision [1-9]")
     cluster.refuses("restore", vault, restore=next(tmp_path.glob("*.tar")), restore_over="kubernetes").says("cannot restore an external etcd")
     arguments = f"archive={next(tmp_path.glob('*.tar'))} dest={tmp_path}/etcd.db"
     cluster.start_command("extract", "ansible", "localhost", vault, "-m", "quorum.kubeadm.snapshot_extract", "-a", arguments).succeeds()

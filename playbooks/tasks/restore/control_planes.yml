@@ -56,7 +56,7 @@
 
     - name: Record which data the API servers have to serve
       ansible.builtin.copy:
-        content: "{{ __restore_staged.record | to_json }}\n"
+        content: "{{ __restore_staged.record | combine({'named': plan.words.restore | string}) | to_json }}\n"
         dest: /var/lib/quorum.kubeadm/unfinished-restore.json
         mode: "0600"
       when: node.control_plane and __restore_staged.record is defined

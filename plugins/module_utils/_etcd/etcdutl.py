@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import json
 import shutil
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Iterator, NamedTuple, Sequence
 
@@ -29,6 +30,9 @@ PROGRAMS = (PROGRAM, "usr/local/bin/etcdctl")
 # Whoever watches the cluster has seen revisions that the snapshot does not have. The restored etcd begins so far after them that none comes twice, and
 # calls all before that compacted, so that every watch begins anew (https://etcd.io/docs/v3.6/op-guide/recovery/, "Restoring with revision bump").
 BUMP = 1_000_000_000
+# The revisions that clients have seen may be on no disk any more. So a new etcd begins no earlier than a clock, which counts faster than any cluster writes,
+# and passes BUMP in less time than a restore takes. It stays below 2**53, up to which JSON's numbers are exact, until 2054.
+CLOCK_BEGAN, CLOCK_RATE = datetime(2026, 1, 1, tzinfo=timezone.utc), 10_000_000
 
 
 class EtcdutlError(RuntimeError):
@@ -49,6 +53,11 @@ class Place(NamedTuple):
     peer_url: str
     token: str
     """Tells this cluster of members from every other, above all from the one that there was."""
+
+
+def least_bump(revision: int, now: datetime) -> int:
+    """Return how many revisions after data with this one etcd has to begin, to be later than all that earlier restores and repairs have led to."""
+    return max(BUMP, CLOCK_RATE * int((now - CLOCK_BEGAN).total_seconds()) - revision)
 
 
 def _ask(runner: Runner, argv: Sequence[str]) -> str:

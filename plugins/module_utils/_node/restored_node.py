@@ -58,7 +58,16 @@ SNAPSHOT, DATA, FILES = "etcd.db", "data", "files"
 ORIGIN = "origin"
 
 
-class Record(TypedDict):
+class _Source(TypedDict, total=False):
+    """Records of earlier releases lack these."""
+
+    sha256: str
+    """The hash that etcd has appended to the snapshot; empty without one."""
+    named: str
+    """The value of `-e restore`."""
+
+
+class Record(_Source):
     """What identifies the data of a restore."""
 
     revision: int
@@ -71,6 +80,10 @@ class Record(TypedDict):
 
 class _Contents(TypedDict, total=False):
     encrypted: snapshot_contents.Encrypted
+    sha256: str
+    """The hash that etcd has appended to a snapshot."""
+    reached: int
+    """The revision that a member's own data have now."""
 
 
 class FoundSnapshot(_Contents):
@@ -138,7 +151,8 @@ def stage_own_keys(root: Path) -> None:
 def _staged_before(root: Path, path: str) -> Path | None:
     """Return where a killed run has staged this file, when it has, and has gone so far that the node does not have it with its keys any more."""
     is_untouched = (root / ETCD_MANIFEST).exists() if is_dedicated(root) else _has_keys(root)
-    if (root / path.lstrip("/")).exists() and is_untouched:
+    # A snapshot that is there is the one that is meant, even if it has replaced another. A member's database may be that of the killed restore.
+    if (root / path.lstrip("/")).exists() and (is_untouched or not has_no_hash(path)):
         return None
     for place in (root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")):
         origin = place / ORIGIN
@@ -159,7 +173,10 @@ def read_record(root: Path) -> Record | None:
     """Return the record of a restore that has not ended."""
     try:
         found = step_records.load(root / RECORD.lstrip("/"))
-        return Record(revision=int(found["revision"]), first_revision=int(found["first_revision"]), uid=found["uid"])
+        record = Record(revision=int(found["revision"]), first_revision=int(found["first_revision"]), uid=found["uid"])
+        if "sha256" in found:
+            record["sha256"], record["named"] = found["sha256"], found.get("named", "")
+        return record
     except (ValueError, KeyError, TypeError):
         return None
 
@@ -207,17 +224,18 @@ def find(root: Path, path: str) -> FoundSnapshot:
     """Look at a file on this node, and at the keys that belong to it."""
     staged = _staged_before(root, path)
     file = staged / SNAPSHOT if staged else root / path.lstrip("/")
-    keys = staged / FILES if staged else root
+    keys = staged / FILES if staged else _place_of_keys(root) or root
     found = FoundSnapshot(path=path, problem=None, taken=None, revision=None, ca_hash=None, ca_certificate=None)
     try:
         found["taken"] = f"{datetime.fromtimestamp(file.stat().st_mtime, timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
         if not has_no_hash(path):
-            etcd_snapshot.verify(file)
+            found["sha256"] = etcd_snapshot.verify(file).sha256
             found["revision"] = etcd_snapshot.revision(file)
         elif not etcd_snapshot.is_database(file):
             found["problem"] = f"{path} is no database of etcd"
         # A running member changes its database meanwhile. The staged copy is read again, before anything stops.
         with contextlib.suppress(etcd_snapshot.SnapshotError):
+            found["reached"] = etcd_snapshot.revision(file)
             found["encrypted"] = snapshot_contents.read(file).encrypted
         authority = read_authority(keys)
         if authority:
@@ -252,9 +270,17 @@ def stage_own(root: Path, path: str) -> None:
             shutil.rmtree(staged, ignore_errors=True)
             os.rename(before, staged)
         return
-    shutil.rmtree(staged, ignore_errors=True)
-    require_room(root, (root / path.lstrip("/")).stat().st_size)
-    stage_files(root, shared_keys.read(root))
+    # What a killed run has staged may be the only keys here, so they stay on the disk throughout.
+    keys = _place_of_keys(root) or root
+    if keys == staged / FILES:
+        step_records.clear(staged / ORIGIN)
+        (staged / SNAPSHOT).unlink(missing_ok=True)
+        shutil.rmtree(staged / DATA, ignore_errors=True)
+        etcd_snapshot.require_room(staged, (root / path.lstrip("/")).stat().st_size, copies=2)
+    else:
+        shutil.rmtree(staged, ignore_errors=True)
+        require_room(root, (root / path.lstrip("/")).stat().st_size)
+        stage_files(root, shared_keys.read(keys))
     # Not for the database that an earlier restore has set aside.
     endpoints = local_endpoints(root) if os.path.realpath(root / path.lstrip("/")) == os.path.realpath(read_directories(root).database) else []
     try:

@@ -13,6 +13,8 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, match_encrypt_secret
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
@@ -45,11 +47,19 @@ def decrypt(loader: Any, encrypted: bytes) -> bytes:
         raise RefusedValue("no vault password of this run is the one that it was written with") from error
 
 
+def decrypt_own(loader: Any, encrypted: bytes) -> bytes:
+    """Decrypt with the password that `encrypt` takes, and with no other; raise RefusedValue where it does not fit."""
+    try:
+        return bytes(VaultLib([match_encrypt_secret(loader._vault.secrets, constants.DEFAULT_VAULT_ENCRYPT_IDENTITY)]).decrypt(encrypted))
+    except AnsibleError as error:
+        raise RefusedValue("it was written with another vault password") from error
+
+
 def opened_archive(loader: Any, path: str, identity_file: str | None) -> Archive:
     """Open an archive with the run's vault passwords, or with a secret key of age, whose file may be in a vault. Raises RefusedValue."""
     try:
         is_needed = identity_file and age.is_encrypted(Path(path))
-        identity = str(loader.get_text_file_contents(os.path.abspath(os.path.expanduser(str(identity_file))))) if is_needed else ""
-    except AnsibleError:
+        identity = str(loader.get_text_file_contents(str(regular(os.path.abspath(os.path.expanduser(str(identity_file))), INPUT)))) if is_needed else ""
+    except (AnsibleError, OSError):
         raise RefusedValue("the identity file cannot be read: check its path, and add the vault password if it is encrypted") from None
     return Archive(Path(path), lambda text: decrypt(loader, text), identity, constants.DEFAULT_LOCAL_TMP)

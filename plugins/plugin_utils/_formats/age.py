@@ -13,6 +13,7 @@ import tempfile
 from pathlib import Path
 from typing import IO
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import from_utf16
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
@@ -37,7 +38,7 @@ def is_recipient(text: str) -> bool:
 
 
 def is_encrypted(path: Path) -> bool:
-    with contextlib.suppress(OSError), path.open("rb") as file:
+    with contextlib.suppress(OSError), regular(path).open("rb") as file:
         return file.read(len(HEADER)) == HEADER
     return False
 

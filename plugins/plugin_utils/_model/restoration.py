@@ -27,6 +27,8 @@ class Snapshot(TypedDict):
     """The control plane or dedicated etcd host that has the file; empty for an archive on the controller."""
     keys_host: NotRequired[str]
     """The control plane that has the cluster's keys, for a file on a dedicated etcd host."""
+    sha256: NotRequired[str]
+    """The hash that etcd has appended; a member's database has none."""
     etcd_ca_hash: NotRequired[str | None]
     history: NotRequired[KeyHistory]
     """The authorities in an archive."""
@@ -36,6 +38,8 @@ class Snapshot(TypedDict):
     """ISO 8601, with the zone."""
     revision: int | None
     """etcd's, of the last change in it; None where that is not known."""
+    reached: NotRequired[int]
+    """In place of that, the revision that a member's database had when it was read."""
     ca_hash: str
     ca_certificate: str
     cluster: Cluster | None

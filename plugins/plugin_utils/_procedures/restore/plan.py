@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, rotations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, endpoint, resuming, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
     from_archive,
@@ -48,7 +48,14 @@ def _begins_again(request: Request) -> bool:
 
 def _is_unfinished(snapshot: Snapshot, hosts: Mapping[str, Node]) -> bool:
     """Whether a restore of this snapshot has stopped the old cluster, and not ended. A later revision alone may also come from a repair."""
-    return any(record and record["revision"] == snapshot["revision"] for record in (node.get("unfinished_restore") for node in hosts.values()))
+    return any(resuming.is_of(record, snapshot) for record in resuming.records(hosts))
+
+
+def _continued(request: Request, snapshot: Snapshot | None, problem: Problem | None) -> Request:
+    """Look at a cluster that an earlier run has restored, unless this run names another snapshot."""
+    if other := resuming.other_snapshot(request, snapshot, problem):
+        return restoring(replace(request, words={**request.words, AGAIN: "yes"}), None, other)
+    return endpoint.moved(rotations.as_restored(request, None), request.found)
 
 
 def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | None = None) -> Request:
@@ -69,13 +76,14 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     # Others write to it since its API server is ready, which is before the Lease can say so.
     if serves and request.cluster and request.cluster["reachable"] and alone and not _begins_again(request):
         serving: dict[str, Node] = {host: {**as_found.found[host], "state": "control_plane"} for host in serves}
-        return rotations.as_restored(replace(request, found={**as_found.found, **serving}, cluster={**request.cluster, "lease": lease}), None)
+        continued = replace(request, found={**as_found.found, **serving}, cluster={**request.cluster, "lease": lease})
+        return _continued(continued, snapshot, problem)
     # What lives tells by its Lease whether its restore has come to its end.
     is_told = _begins_again(request) or bool(request.cluster and request.cluster["reachable"])
     # Only the user can say that a run on another controller is dead.
     lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "unknown" else lease
     no_members: Any = {"external_etcd": {"members": [], "problem": None}} if request.etcd_hosts else {}
-    return replace(
+    replaced = replace(
         request,
         found={**request.found, **{host: cast(Node, taken_out(node)) for host, node in there.items()}},
         # etcd begins with a new member.
@@ -89,6 +97,7 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
             bump=revision_bump(snapshot, there, request.now) if snapshot else 0,
         ),
     )
+    return endpoint.moved(replaced, as_found.found)
 
 
 def _restore(situation: Situation) -> PlannedRestore | None:
@@ -122,7 +131,7 @@ def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
 def prepare(request: Request, controller: ControllerFiles) -> Request:
     request = edited_containerd.left_alone(request)
     continues = is_restored(request.cluster) and not _begins_again(request)
-    return rotations.as_restored(request, None) if continues else restoring(request, *_snapshot(request, controller))
+    return (_continued if continues else restoring)(request, *_snapshot(request, controller))
 
 
 def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot | None, Problem | None]:

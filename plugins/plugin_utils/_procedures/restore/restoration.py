@@ -13,7 +13,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import SECRETS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP, least_bump
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate, public_key_pin
@@ -22,6 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import CHAIN, RESTORED, history, missing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.archive_shapes import CLUSTER_SHAPE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
@@ -46,23 +50,41 @@ OF_NO_CLUSTER: Mapping[str, Any] = {
 
 def from_archive(path: str, decrypt: Cipher, identity: str = "", scratch: str = "") -> Snapshot:
     """Read an archive and check all of it; raise RefusedValue with the reason why no cluster can be restored from it."""
-    archive = Archive(Path(path), decrypt, identity, scratch)
-    files = archive.contents["files"]
+    return snapshot_in(Archive(Path(path), decrypt, identity, scratch))
+
+
+def _is_document(text: str | None) -> bool:
+    try:
+        return text is None or (not yaml_excess(text, INPUT) and isinstance(yaml.safe_load(text), dict))
+    except (yaml.YAMLError, ValueError):
+        return False
+
+
+def snapshot_in(archive: Archive) -> Snapshot:
+    """Like `from_archive`, for one that is open."""
+    files, cluster = archive.contents["files"], archive.contents["cluster"]
     lacking = missing(files)
     if lacking:
-        raise RefusedValue(f"{path} has no {', '.join(lacking)}, which a control plane needs")
+        raise RefusedValue(f"{archive.path} has no {', '.join(lacking)}, which a control plane needs")
+    archive.require(SECRETS, cluster, CLUSTER_SHAPE)
+    archive.require(SECRETS, cluster, {"documents": dict.fromkeys(("cluster", "kubelet"), _is_document)})
+    try:
+        etcd_ca_hash, ca_certificate, authorities = public_key_pin(files[f"/{ETCD_CA}"]), first_certificate(files[f"/{CA_CERTIFICATE}"]), history(files)
+    except ValueError as error:
+        raise RefusedValue(f"{archive.path} is damaged: a CA certificate cannot be read ({error})") from None
     archive.verify()
     return Snapshot(
-        path=path,
+        path=str(archive.path),
         host="",
-        etcd_ca_hash=public_key_pin(files[f"/{ETCD_CA}"]),
-        history=history(files),
+        sha256=archive.description["sha256"],
+        etcd_ca_hash=etcd_ca_hash,
+        history=authorities,
         chain=files.get(f"/{PKI}/{CHAIN}"),
         taken=taken_at(archive.description).isoformat(),
         revision=archive.description["revision"] or None,
         ca_hash=archive.description["ca_hash"],
-        ca_certificate=first_certificate(files[f"/{CA_CERTIFICATE}"]),
-        cluster=archive.contents["cluster"],  # type: ignore[typeddict-item]  # as module cluster_info returned it
+        ca_certificate=ca_certificate,
+        cluster=cluster,  # type: ignore[typeddict-item]  # as module cluster_info returned it
         encryption={name: text for name, text in files.items() if name.lstrip("/") not in RESTORED},
     )
 
@@ -84,6 +106,8 @@ def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
         host=host,
         taken=found["taken"].replace("Z", "+00:00"),
         revision=found["revision"],
+        reached=found.get("reached", 0),
+        sha256=found.get("sha256", ""),
         ca_hash=found["ca_hash"],
         ca_certificate=found["ca_certificate"],
         cluster=None,
@@ -157,12 +181,12 @@ def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, 
 def revision_bump(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]], now: datetime) -> int:
     """How many revisions after a snapshot etcd has to begin, so that no watch has seen them.
 
-    A watch that continues from a revision of the future gets no event until etcd is there. The number grows with the age of the snapshot faster than a
-    cluster writes, so a second restore begins after the first one also where the data of that one are gone.
+    A watch that continues from a revision of the future gets no event until etcd is there. The clock covers data that are gone, and the data that are left
+    cover a clock that is wrong.
     """
-    age = max(int((now - datetime.fromisoformat(snapshot["taken"])).total_seconds()), 0)
+    own = snapshot["revision"] or snapshot.get("reached") or 0
     seen: int = max((node["etcd_revision"] or 0 for node in control_planes.values()), default=0)
-    return max(BUMP + FASTEST * age, seen - (snapshot["revision"] or 0) + FASTEST * UNTIL_STOPPED)
+    return max(least_bump(own, now), seen - own + FASTEST * UNTIL_STOPPED)
 
 
 def taken_out(node: Mapping[str, Any]) -> dict[str, Any]:

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, newer_data, rotations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, endpoint, newer_data, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.checks import database_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost, restored_from
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
@@ -63,12 +63,10 @@ def summary(situation: Situation) -> list[str]:
 def warnings(situation: Situation) -> Iterator[str]:
     yield from edited_containerd.warnings(situation.request)
     if situation.request.restoration is None:
-        yield (
-            "An earlier run has already restored a snapshot. This run finishes that restore, and ignores -e restore. To restore another "
-            f"snapshot instead, add -e restore_again=yes -e restore_over={situation.inputs.name}."
-        )
+        yield "An earlier run has already restored the snapshot. This run finishes that restore, and keeps what was written since."
     elif situation.request.restoration.snapshot:
         yield from _other_data(situation, situation.request.restoration, situation.request.restoration.snapshot)
+        yield from endpoint.warnings(situation)
         yield from rotations.warnings(situation.request, situation.request.restoration.snapshot)
         if tried := [one["new"] for node in situation.request.found.values() for one in node.get("trial", {}).values()]:
             yield f"The restore ends the trial of Kubernetes {tried[0]}."

@@ -23,6 +23,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_info, kubeadm_restore, snapshot_archive
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.tests.unit.plugins.plugin_utils.test_damaged_archives import WHOLE
 
 ANSWER = gzip.decompress((Path(__file__).parents[2] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
 SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))
@@ -36,6 +37,7 @@ class Host:
         self.root = root
         self.calls: list[tuple[str, dict[str, Any]]] = []
         self.answer: dict[str, Any] = {"changed": True}
+        self.files = {"/etc/kubernetes/pki/ca.key": "the key"}
         self.play = MagicMock(no_log=False)
         self.loader = DataLoader()
         self.loader.set_vault_secrets([("default", VaultSecret(password.encode()))] if password else [])
@@ -45,7 +47,7 @@ class Host:
         assert self.play.no_log is True
         self.calls.append((name, module_args))
         if name == "shared_keys":
-            return {"files": {"/etc/kubernetes/pki/ca.key": "the key"}}
+            return {"files": self.files}
         if name != "file_part":
             return self.answer
         path = self.root / module_args["path"].lstrip("/")
@@ -103,7 +105,7 @@ def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
     parts = [gzip.compress(content, 1)] * 2 + [gzip.compress(digest)]
     tracemalloc.start()
     try:
-        assert list(snapshot_archive.archive.checked(parts, {"size": 2 * len(content) + len(digest), "sha256": digest.hex()})) == parts
+        assert list(snapshot_archive.archive.checked(parts, {"size": 2 * len(content) + len(digest), "sha256": digest.hex(), "part_size": 2**22})) == parts
         assert tracemalloc.get_traced_memory()[1] < len(content)
     finally:
         tracemalloc.stop()
@@ -114,6 +116,86 @@ def test_the_oldest_archive_goes(tmp_path: Path, printed: list[str]) -> None:
     first = host.run(snapshot_archive, given)
     given["snapshot"]["taken"] = "2026-11-29T17:00:00Z"
     assert host.run(snapshot_archive, given)["removed"] == [first["path"]] and "lab-20261128" in printed[-1]
+
+
+def take(tmp_path: Path, day: int, password: str | None, keep: int = 1, host: Host | None = None, **differs: Any) -> list[int]:
+    """Archive a cluster that can be restored; return the days of the archives that are there."""
+    given = {**arguments(tmp_path), "cluster": {**WHOLE["cluster"], "name": "lab"}, "keep": keep, "encrypt": password is not None, **differs}
+    given["snapshot"]["taken"] = f"2026-11-{day:02}T17:00:00Z"
+    if host is None:
+        host = Host(tmp_path / "node", password)
+        host.files = WHOLE["files"]
+    host.run(snapshot_archive, given)
+    return days(tmp_path)
+
+
+def days(tmp_path: Path) -> list[int]:
+    return sorted(int(path.name[10:12]) for path in tmp_path.glob("archives/*.tar"))
+
+
+def test_a_mistyped_password_replaces_no_archive_and_is_not_called_verified(tmp_path: Path, printed: list[str]) -> None:
+    take(tmp_path, 1, "right")
+    assert "password is not confirmed" in str(printed) and "verified" not in str(printed)
+    assert take(tmp_path, 2, "right") == [2] and "verified by a restore" in str(printed)
+    printed.clear()
+    with pytest.raises(AnsibleActionFail, match="opens none of the cluster's earlier archives"):
+        take(tmp_path, 3, "rihgt")
+    assert days(tmp_path) == [2, 3] and "verified" not in str(printed)
+    # The one that nobody can open does not count as one of the two.
+    assert take(tmp_path, 4, "right", keep=2) == [2, 3, 4] and "lab-20261103T170000Z.tar: not opened by this password" in printed[-1]
+
+
+def test_a_new_password_is_confirmed_by_the_second_run_and_leaves_the_archives_of_the_old_one(tmp_path: Path) -> None:
+    take(tmp_path, 1, "old")
+    with pytest.raises(AnsibleActionFail):
+        take(tmp_path, 2, "new")
+    assert take(tmp_path, 3, "new") == [1, 3]
+
+
+def test_only_the_password_that_encrypts_can_confirm_itself(tmp_path: Path) -> None:
+    take(tmp_path, 1, "right")
+    host = Host(tmp_path / "node", None)
+    host.files = WHOLE["files"]
+    host.loader.set_vault_secrets([("typed", VaultSecret(b"rihgt")), ("default", VaultSecret(b"right"))])
+    with pytest.raises(AnsibleActionFail, match="opens none"):
+        take(tmp_path, 2, "", host=host)
+
+
+def test_neither_a_plain_archive_nor_one_of_another_cluster_confirms_a_password(tmp_path: Path) -> None:
+    take(tmp_path, 1, None)
+    take(tmp_path, 2, "right", ca_hash="sha256:bb")
+    assert take(tmp_path, 3, "right") == [1, 2, 3]
+    assert take(tmp_path, 4, "right") == [2, 4]
+
+
+def test_a_damaged_archive_is_not_one_of_those_that_are_kept(tmp_path: Path) -> None:
+    for day in (1, 2, 3):
+        take(tmp_path, day, None, keep=3)
+    damaged = tmp_path / "archives/lab-20261103T170000Z.tar"
+    damaged.write_bytes(damaged.read_bytes().replace(b"\x1f\x8b\x08", b"\x1f\x8b\x09"))
+    assert take(tmp_path, 4, None, keep=2) == [2, 3, 4]
+
+
+def test_an_archive_without_the_keys_replaces_only_its_like(tmp_path: Path, printed: list[str]) -> None:
+    take(tmp_path, 1, None)
+    printed.clear()
+    assert [take(tmp_path, day, None, host=Host(tmp_path / "node", None)) for day in (2, 3)] == [[1, 2], [1, 3]]
+    assert "restore cannot use this archive" in str(printed) and "verified" not in str(printed)
+
+
+def test_an_archive_that_a_restore_would_refuse_replaces_none(tmp_path: Path) -> None:
+    take(tmp_path, 1, None)
+    with pytest.raises(AnsibleActionFail, match="restore could not use the new archive.* documents.cluster"):
+        take(tmp_path, 2, None, cluster={**WHOLE["cluster"], "name": "lab", "documents": {**DOCUMENTS, "cluster": None}})
+    assert days(tmp_path) == [1, 2]
+
+
+def test_an_archive_is_restored_with_the_endpoint_of_the_inventory(tmp_path: Path) -> None:
+    host = Host(tmp_path / "node", "right")
+    path = host.run(snapshot_archive, arguments(tmp_path))["path"]
+    host.run(kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {"controlPlaneEndpoint": "new.lab.test:16443"}, "run": "me"})
+    given = host.calls[-1][1]["cluster_configuration"]
+    assert (given["controlPlaneEndpoint"], given["kubernetesVersion"]) == ("new.lab.test:16443", "v1.37.2")
 
 
 def test_without_a_password_nothing_leaves_the_host(tmp_path: Path) -> None:

@@ -266,3 +266,20 @@ def test_what_a_run_staged_that_went_no_further_is_not_what_the_node_has_now(sur
     (survivor / DATABASE.lstrip("/")).write_bytes(SNAPSHOT[:-32] + bytes(512))
     restored_node.stage_own(survivor, DATABASE)
     assert (survivor / "var/lib/quorum.kubeadm/restore/etcd.db").stat().st_size == len(SNAPSHOT) - 32 + 512
+
+
+@pytest.mark.parametrize("has_begun", [False, True])
+@pytest.mark.parametrize("path", [TIMED, "/root/other.db"])
+def test_the_run_after_a_killed_one_takes_the_snapshot_that_it_names(survivor: Path, path: str, has_begun: bool) -> None:
+    restored_node.stage_own(survivor, TIMED)
+    shutil.rmtree(survivor / "etc/kubernetes")
+    if has_begun:
+        os.rename(survivor / restored_node.STAGED[1:], survivor / restored_node.BEGUN[1:])
+    other = gzip.decompress((FIXTURES / "restore/encrypted.db.gz").read_bytes())
+    (survivor / "root").mkdir(exist_ok=True)
+    (survivor / path[1:]).write_bytes(other)
+    found = restored_node.find(survivor, path)
+    assert (found["problem"], found["sha256"]) == (None, other[-32:].hex())
+    restored_node.stage_own(survivor, path)
+    staged = survivor / restored_node.STAGED[1:]
+    assert (staged / "etcd.db").read_bytes() == other and (staged / "files/etc/kubernetes/pki/sa.key").exists()

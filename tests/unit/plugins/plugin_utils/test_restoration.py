@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import copy
 import json
+import random
 from datetime import datetime, timedelta, timezone
 from dataclasses import replace
 from pathlib import Path
@@ -37,6 +38,8 @@ SNAPSHOT = Snapshot(
     cluster=copy.deepcopy(CLUSTER),  # type: ignore[typeddict-item]
     encryption={},
 )
+# Ten million revisions for each second of 2026 until NOW.
+CLOCK = 286_621_800_000_000
 RECORD = {"revision": 48213, "first_revision": 1_000_048_213, "uid": None}
 DEAD = {host: node(host) for host in CONTROL_PLANES}
 WORKING = {host: worker(host) for host in WORKERS}
@@ -59,7 +62,7 @@ def test_new_machines_in_the_place_of_all_control_planes() -> None:
     plan = restored({**DEAD, **WORKING})
     assert steps(plan) == {"cp1": "init", "cp2": "join", "cp3": "join", "w1": "register", "w2": "register", "w3": "register"}
     assert "  w1, w2, w3     pods keep running; a node that joined after the snapshot registers again" in plan["summary"]
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_025_800_000}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": CLOCK - 48213}
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
     assert "  cp1            restores the snapshot" in plan["summary"]
@@ -70,7 +73,7 @@ def test_control_planes_that_have_lost_their_majority_join_anew() -> None:
     alone = control_plane("cp2", api_ready=False, api_problem="etcd failed")
     plan = restored({**DEAD, **WORKING, "cp2": alone})
     assert steps(plan)["cp1"] == "init" and steps(plan)["cp2"] == "join" and plan["reset"] == []
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": 1_025_800_000}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": CLOCK - 48213}
     assert any("stops first; its current data is kept in /var/lib/quorum.kubeadm/replaced" in line for line in plan["summary"])
 
 
@@ -133,8 +136,7 @@ def test_what_a_killed_run_has_restored_is_gone_on_with() -> None:
     found = {**living("cp2", "cp3")}
     plan = make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="dead"))
     assert plan["restore"] is None and plan["joining"] == ["cp2", "cp3"] and plan["lease"]["takes_over"] == "controller/1/2/3/4"
-    # Another snapshot may have been named this time.
-    assert any("finishes that restore, and ignores -e restore" in warning and "restore_over=kubernetes" in warning for warning in plan["warnings"])
+    assert any("finishes that restore" in warning for warning in plan["warnings"])
     with pytest.raises(Refused, match="restore is running"):
         make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="alive"))
 
@@ -191,7 +193,7 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]
 
 
-@pytest.mark.parametrize(("seen", "bump"), [(7, 1_025_800_000), (49_000, 1_025_800_000), (1_025_848_213, 1_035_800_000), (2_000_048_213, 2_010_000_000)])
+@pytest.mark.parametrize(("seen", "bump"), [(7, CLOCK - 48213), (2_000_048_213, CLOCK - 48213), (2 * CLOCK + 48213, 2 * CLOCK + 10_000_000)])
 def test_a_restore_begins_after_the_revisions_that_control_planes_have(seen: int, bump: int) -> None:
     plan = restored({**living(), "cp3": control_plane("cp3", etcd_revision=seen)}, cluster=CLUSTER, words={"restore_over": "kubernetes"})
     assert plan["restore"] and plan["restore"]["bump"] == bump
@@ -202,7 +204,20 @@ def test_a_second_restore_on_new_disks_begins_after_what_was_written_since_the_f
 
 
 def test_a_clock_that_is_behind_takes_nothing_from_the_bump() -> None:
-    assert revision_bump(SNAPSHOT, {}, NOW - timedelta(days=9)) == 1_000_000_000
+    assert revision_bump(SNAPSHOT, {}, NOW - timedelta(days=900)) == 1_000_000_000
+
+
+def test_each_restore_on_new_disks_begins_after_the_last_whichever_snapshot_it_takes() -> None:
+    """Old and young ones, from before and after the earlier restores, and the database of a member."""
+    chance, now, seen = random.Random(1), NOW, 0
+    snapshots = [SNAPSHOT, Snapshot(**{**SNAPSHOT, "taken": "2026-10-01T00:00:00+00:00", "revision": 900})]
+    for _restore in range(200):
+        snapshot = chance.choice([*snapshots[:2], snapshots[-1]])
+        first = (snapshot["revision"] or snapshot["reached"]) + revision_bump(snapshot, {}, now)
+        assert seen < first < 2**53
+        seconds = chance.choice([120, 3600, 86400])
+        now, seen = now + timedelta(seconds=seconds), first + 10_000 * seconds
+        snapshots.append(Snapshot(**{**SNAPSHOT, "taken": now.isoformat(), "revision": chance.choice([seen, None]), "reached": seen}))
 
 
 def test_a_snapshot_of_another_cluster_is_refused() -> None:
@@ -309,7 +324,7 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
     there: Any = {"path": path, "problem": None, "taken": "2026-11-28T17:00:00Z", "revision": None, "ca_hash": OURS, "ca_certificate": "the CA"}
     plan = restored({**DEAD, **WORKING, "cp2": control_plane("cp2", api_ready=False)}, from_host("cp2", there))
     assert plan["primary"] == "cp2" and steps(plan)["cp1"] == "join"
-    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": 1_025_800_000}
+    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": CLOCK}
     there["problem"] = "it is cut off"
     with pytest.raises(ArchiveError, match="cp2: it is cut off"):
         from_host("cp2", there)

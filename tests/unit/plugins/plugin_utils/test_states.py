@@ -37,7 +37,7 @@ from .test_restoration import SNAPSHOT
 
 HOSTS = (*CONTROL_PLANES, "w1", "w2")
 TIMER = "quorum-renewal.timer on cp2"
-RECORD = {"unfinished_restore": {"revision": 1, "first_revision": 2, "uid": None}}
+RECORD = {"unfinished_restore": {"revision": 1, "first_revision": 2, "uid": None, "sha256": "aa", "named": "archive"}}
 # What a playbook cannot start without.
 NEEDED = {
     "remove_node": "-e remove=w2",
@@ -125,6 +125,7 @@ def facts_of(world):
         one.update({name: copy.deepcopy(alike[name]) for name in ("endpoint_use", "certificates", "has_old_endpoint") if name in alike})
         if host in CONTROL_PLANES:
             one.update(encryption={"flag": encryption.FILE, "layout": keys}, damage={"activity": {"lock": "elsewhere" * world.locked}})
+            one.update(RECORD if world.lease == "restore" else {})
     cluster.update(lease=lease_of(world), documents=endpoint.cluster["documents"], nodes=[one for one in cluster["nodes"] if one["name"] in HOSTS])
     for kind, health in (("nodes", "ready"), ("etcd_members", "healthy")):
         cluster[kind] = [{**one, health: one["name"] != world.lost} for one in cluster[kind] if world.is_member or one["name"] != world.lost]
