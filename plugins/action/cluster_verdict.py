@@ -62,11 +62,18 @@ class ActionModule(ControllerAction):
         def told(variable: str, proof: str) -> dict[str, Any]:
             return registered(task_vars, hosts, variable, proof)
 
+        # Ansible runs no further task on such a host, and what was not read must not count as fine.
+        later = [arguments[f"{name}_variable"] for name in ("proxy", "endpoint", "kubelet", "files", "encryption")]
+        found_nodes = {host: value["node"] for host, value in told(arguments["found_variable"], "node").items()}
+        results = (one for variable in later for one in told(variable, "msg").items())
+        lost = {host: str(result["msg"]) for host, result in results if host in found_nodes and (result.get("unreachable") or result.get("failed"))}
+        drift = drift_action.compared(arguments, task_vars)
+        unread = dict.fromkeys(sorted(lost.keys() - told(arguments["files_variable"], "files").keys()), "its files were not read")
         checks = verify(
             Evidence(
                 plan=plan,
                 cluster=arguments["cluster"],
-                found={host: value["node"] for host, value in told(arguments["found_variable"], "node").items()},
+                found=found_nodes,
                 proxies={host: value["proxy"] for host, value in told(arguments["proxy_variable"], "proxy").items()},
                 endpoint=told(arguments["endpoint_variable"], "verified"),
                 ports=told(arguments["ports_variable"], "closed"),
@@ -79,10 +86,11 @@ class ActionModule(ControllerAction):
                     subject: str(arguments[option].get("msg") or "no reason given")
                     for option, subject in SUBJECTS.items()
                     if arguments[option].get("failed") or arguments[option].get("unreachable")
-                },
+                }
+                | lost,
                 now=datetime.now(timezone.utc),
                 balancer=arguments["balancer"] if "reached" in arguments["balancer"] else None,
-                drift=drift_action.compared(arguments, task_vars),
+                drift=drift._replace(not_compared={**drift.not_compared, **unread}),
                 encryption=told(arguments["encryption_variable"], "in_force"),
                 silent={host: value["problem"] for host, value in told(arguments["found_variable"], "problem").items()},
             )

@@ -153,7 +153,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         ),
     ],
     _errors: [
-        Line("Everything could be inspected", fails="the pod test, or the reading of APIs, webhooks or Helm releases ended with an error", only_if="it fails"),
+        Line("Everything could be inspected", fails="the pod test, or reading a host, APIs, webhooks or Helm releases ended in an error", only_if="it fails"),
     ],
     _apis: [
         Line(

@@ -84,6 +84,12 @@ def test_a_healthy_cluster_passes(printed: list[str]) -> None:
     assert all(line.startswith("✓ ") for line in printed)
 
 
+def test_a_host_that_is_lost_during_the_checks_has_no_tick_for_its_files(printed: list[str]) -> None:
+    result = judge({**REGISTERED, "kubeadm_files": {"unreachable": True, "msg": "Connection reset"}})
+    assert result["failed"] and "✗ Everything could be inspected: cp1: Connection reset" in printed
+    assert "! The cluster is what the inventory describes:\n    cp1 could not be compared: its files were not read" in printed
+
+
 def test_what_is_wrong_fails_and_is_named(printed: list[str]) -> None:
     result = judge(REGISTERED, cluster={**CLUSTER, "etcd_problem": "connection refused"})
     assert result["failed"]

@@ -152,6 +152,27 @@ def test_check_mode_shows_the_list_and_the_result_file_has_all(tmp_path):
     assert json.loads((tmp_path / "result.json").read_text(encoding="utf-8"))["interruptions"] == interruptions
 
 
+def test_an_outage_that_the_plan_did_not_know_is_printed_before_the_drain(tmp_path):
+    variables = {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3"}
+    tasks = [
+        {"quorum.kubeadm.node_drain": {"node": "w1", "state": "drained"}, "register": "drained"},
+        {"ansible.builtin.assert": {"that": "drained.evicted == ['shop/admin-0'] and drained.unannounced == ['Deployment shop/admin']"}},
+    ]
+    files = {
+        "play.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars": variables, "tasks": tasks}]),
+        "ansible.cfg": f"{CONFIGURATION}pipelining = true\n",
+        "true.json": json.dumps({"unannounced": ["Deployment shop/admin"], "interrupted": ["Deployment shop/admin"]}),
+        "false.json": json.dumps({"evicted": ["shop/admin-0"]}),
+        "ssh": """#!/bin/sh\ncat "$(sed -n 's/.*"announce": \\([a-z]*\\).*/\\1/p').json"\n""",
+    }
+    for name, text in files.items():
+        (tmp_path / name).write_text(text, encoding="utf-8")
+    (tmp_path / "ssh").chmod(0o755)
+    done = run_in(tmp_path, "ansible-playbook", "-i", "cp1,", "play.yml")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "The drain of w1 also interrupts Deployment shop/admin: no ready pod remains." in done.stdout
+
+
 def planned_with(procedure, pods, budgets):
     arguments = asked(procedure)
     arguments["cluster"].update(drain_facts=read_drain_facts(NODES, pods, budgets, True, VOLUMES), strict_budgets=strict_budgets(budgets))
