@@ -123,6 +123,7 @@ class Node(Membership):
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
     own_proxies: list[str]
+    proxy_authorities: NotRequired[str]
     forwarder: NotRequired[Forwarder]
     forwarder_rules: NotRequired[bool]
     api_ready: bool
