@@ -113,6 +113,7 @@ class Node(Membership):
     authorities: NotRequired[Authorities]
     rotation: NotRequired[Progress]
     certificates: list[Certificate]
+    given_certificates: NotRequired[list[Certificate]]
     kubelet_elsewhere: list[str]
     kubelet_serving: KubeletServing
     outdated_components: list[str]
