@@ -61,6 +61,16 @@
       run_once: true
       register: __site_spread
 
+    - name: Set which pods are evicted early from a lost node
+      quorum.kubeadm.dns_and_api:
+        evictions: "{{ __work.evictions }}"
+      vars:
+        __work: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'finish') }}"
+      when: __work | length > 0 and not (ansible_check_mode and (plan.initialise or plan.restore is not none))
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+      register: __site_evictions
+
     - name: Install the charts
       ansible.builtin.import_tasks: tasks/charts/releases.yml
       vars:
@@ -94,9 +104,10 @@
 
     - name: Print the summary
       quorum.kubeadm.cluster_summary:
-        cluster: "{{ living.cluster | combine(__after_init, __after_calico) if living.cluster is defined else omit }}"
+        cluster: "{{ living.cluster | combine(__after_init, __after_calico, __after_joins) if living.cluster is defined else omit }}"
         corrections: "{{ __site_scope.corrections }}"
       vars:
         __after_init: "{{ hostvars[plan.primary].__visit_dns_and_api.cluster | default({}) }}"
         __after_calico: "{{ hostvars[plan.primary].__calico_pings_set.cluster | default({}) }}"
+        __after_joins: "{{ __site_evictions.cluster | default({}) }}"
       run_once: true

@@ -28,8 +28,9 @@ options:
     choices:
       build: Set up a new or restored cluster, or complete one.
       build_calico: Give a new calico-node its ping timeouts.
-      switch: Switch both features and the ping timeouts of node agents on or off, as the inventory says.
-      update_dns: Give the DaemonSet the CoreDNS of an upgrade.
+      finish: Set up the early eviction of a budget, once all nodes have joined.
+      switch: Switch both features, the early eviction and the ping timeouts of node agents on or off, as the inventory says.
+      update_dns: Give the DaemonSet the CoreDNS of an upgrade, and set up the early eviction if the new version allows it.
       move_api: Point the Service C(kubernetes) at a new endpoint.
     required: true
 """

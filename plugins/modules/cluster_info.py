@@ -235,6 +235,10 @@ cluster:
       type: dict
       version_added: 0.17.0
       sample: {users: {git_repo: [Deployment default/site]}, problem: ""}
+    evictions:
+      description: The C(seconds) of the policy that evicts pods early from a lost node, the nodes that are C(labelled) for it, and those C(without_applications).
+      type: dict
+      returned: when the cluster answers
     pod_demands:
       description:
         - C(tolerations) says how many C(pods) stay on an unreachable node for how many C(seconds), with the first C(names).
@@ -281,7 +285,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api, evictions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use, port_claims
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
@@ -356,7 +360,9 @@ def main() -> None:
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         with ThreadPoolExecutor() as side_by_side:
             of_pods = side_by_side.submit(dns_and_api.read, kubectl)
+            policy = side_by_side.submit(evictions.read_policy, kubectl)
             answer["cluster"] = {**cluster(kubectl), "dns_and_api": dns_and_api.state(of_pods.result())}
+            answer["cluster"]["evictions"] = evictions.state(policy.result(), answer["cluster"]["nodes"])
         if module.params["cloud"] or any(cloud_nodes.is_tainted(node["taints"]) for node in answer["cluster"]["nodes"]):
             answer["cluster"]["cloud"] = cloud_nodes.read(kubectl.within())
         if module.params["drain_facts"]:

@@ -43,6 +43,22 @@ options:
     description: Whether to wait until those DaemonSets are rolled out on the nodes that are Ready.
     type: bool
     default: false
+  evictions:
+    description: Which pods are evicted early from a lost node. If it is omitted, that stays as it is.
+    type: dict
+    suboptions:
+      seconds:
+        description: The toleration that an admission policy gives to pods that lose nothing by eviction. 0 removes the policy.
+        type: int
+        required: true
+      label:
+        description: Whether control planes without applications have the label C(node.kubernetes.io/exclude-disruption).
+        type: bool
+        required: true
+      former:
+        description: The seconds that the API servers have given to every pod, or 0. Running pods get Kubernetes' default instead.
+        type: int
+        default: 0
   check_policies:
     description: Whether to fail if a NetworkPolicy allows the Service's present addresses, but not the new ones.
     type: bool
@@ -72,7 +88,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 cluster:
-  description: The key C(dns_and_api) of the cluster that M(quorum.kubeadm.cluster_info) returns, after the changes.
+  description: The keys C(dns_and_api) and, with O(evictions), C(evictions) of the cluster that M(quorum.kubeadm.cluster_info) returns, after the changes.
   returned: success
   type: dict
 """
@@ -86,7 +102,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, node_agents, node_dns
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, evictions, node_agents, node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 
@@ -105,7 +121,12 @@ def converge(params: Mapping[str, Any], kubectl: Kubectl, check_mode: bool) -> d
         changed |= node_agents.set_pings(kubectl, live, params["ping_budgets"], params["wait_for_agents"], check_mode)
     if params["dns"] is not None:
         changed |= node_dns.install(kubectl, live, params["wait"], check_mode) if params["dns"] else node_dns.remove(kubectl, live, check_mode)
-    return {"changed": changed, "cluster": {"dns_and_api": known.state(known.read(kubectl) if changed and not check_mode else live)}}
+    after: dict[str, Any] = {"dns_and_api": known.state(known.read(kubectl) if changed and not check_mode else live)}
+    refused: list[str] = []
+    if params.get("evictions"):
+        differed, refused = evictions.converge(kubectl, params["evictions"], check_mode)
+        changed, after["evictions"] = changed or differed, evictions.read(kubectl)
+    return {"changed": changed, "cluster": after, "refused": refused}
 
 
 def converge_exempt(params: Mapping[str, Any], kubectl: Kubectl) -> dict[str, Any]:
@@ -129,6 +150,14 @@ def main() -> None:
             "port": {"type": "int"},
             "ping_budgets": {"type": "dict"},
             "wait_for_agents": {"type": "bool", "default": False},
+            "evictions": {
+                "type": "dict",
+                "options": {
+                    "seconds": {"type": "int", "required": True},
+                    "label": {"type": "bool", "required": True},
+                    "former": {"type": "int", "default": 0},
+                },
+            },
             "check_policies": {"type": "bool", "default": False},
             "exempt": {"type": "bool", "default": False},
             "wait": {"type": "bool", "default": True},
@@ -142,6 +171,8 @@ def main() -> None:
         result = converge_exempt(params, kubectl) if params["exempt"] and not module.check_mode else converge(params, kubectl, module.check_mode)
     if params["api"] == "servers" and result["cluster"]["dns_and_api"]["api"][str(known.OWN_SLICE)] and not module.check_mode:
         module.warn("The endpoint stays in the Service kubernetes until all API servers are in it: run quorum.kubeadm.reconfigure on all control planes.")
+    if refused := result.pop("refused"):
+        module.warn("\n".join(["These pods keep a short toleration for a lost node until you replace them:", *refused[:20]]))
     module.exit_json(**result)
 
 

@@ -40,6 +40,8 @@ def no_false_alarm():
 
 def assert_budget(is_on):
     assert ("HTTP2_PING_TIMEOUT_SECONDS" in client.kubectl("get", "daemonset/kube-proxy", SYSTEM, "--output=jsonpath={..env[*].name}")) == is_on
+    assert bool(client.names("mutatingadmissionpolicies")) == is_on
+    assert client.names("nodes", "--selector=node.kubernetes.io/exclude-disruption") == [node.name for node in CONTROL_PLANES if is_on]
     for node in NODES:
         environment = node.shell('cat "/proc/$(systemctl show --property=MainPID --value kubelet)/environ"')
         kubelet = yaml.safe_load(node.read("/var/lib/kubelet/config.yaml"))
@@ -66,7 +68,7 @@ def test_kubelets_restart_and_crash(cluster):
 
 @node_loss.needs
 def test_verify_and_adopt_know_the_inputs(cluster, vault, tmp_path):
-    checks.assert_healthy(cluster, NODES).says(f"^✓ What a lost node costs: .* within {BUDGET} s, and are evicted 15 s later")
+    checks.assert_healthy(cluster, NODES).says(f"^✓ What a lost node costs: .* within {BUDGET} s, and are evicted 300 s later, or 15 s if")
     cluster.run("adopt", vault, adopt_to=tmp_path / "adopted")
     written = "".join(file.read_text() for file in (tmp_path / "adopted").rglob("*") if file.is_file())
     assert [name for name in ON.keys() - OFF.keys() if yaml.safe_dump({name: ON[name]}) not in written] == []
@@ -77,7 +79,7 @@ def test_verify_and_adopt_know_the_inputs(cluster, vault, tmp_path):
 def test_the_budget_goes_off_and_on(cluster):
     with no_false_alarm():
         try:
-            checks.assert_no_request_lost(cluster.run("reconfigure", cluster_node_loss_budget=None).says("keep their tolerations: 15 s for"))
+            checks.assert_no_request_lost(cluster.run("reconfigure", cluster_node_loss_budget=None))
             assert_budget(False)
         finally:
             back = cluster.run("reconfigure")

@@ -7,6 +7,7 @@
     api: "{{ dns_and_api.api | default(omit) }}"
     addresses: "{{ dns_and_api.addresses | default(omit) }}"
     port: "{{ dns_and_api.port | default(omit) }}"
+    evictions: "{{ dns_and_api.evictions | default(omit) }}"
     ping_budgets: "{{ dns_and_api.ping_budgets | default(omit) }}"
     wait_for_agents: "{{ dns_and_api.wait_for_agents | default(omit) }}"
     timeout: "{{ plan.inputs.pod_network_timeout }}"

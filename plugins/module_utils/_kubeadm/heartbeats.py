@@ -11,7 +11,6 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, KUBELET_KUBECONFIG, MANIFESTS, flag
 
 DROP_IN = "etc/systemd/system/kubelet.service.d/25-quorum-kubeadm-heartbeat.conf"
@@ -24,17 +23,18 @@ GRACE, PERIOD = "node-monitor-grace-period", "node-monitor-period"
 ELECTION = ("leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period")
 CONTROLLER_FLAGS = (GRACE, PERIOD, *ELECTION)
 TOLERATIONS = ("default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds")
+DEFAULT_TOLERATION = 300
 PING_VARIABLES = ("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP2_PING_TIMEOUT_SECONDS")
 # What a kubelet logs when its API server is too slow (k8s.io/component-helpers/apimachinery/lease). Every URL in these lines has "timeout" in lower case.
 TIMED_OUT = "Failed to (update|ensure) lease.*(deadline exceeded|Timeout|timed out)"
 
 
 class Heartbeats(TypedDict):
-    """What a node's files say. `budget` is 0 without the drop-in, and `flags` None without a controller manager."""
+    """What a node's files say. `budget` is 0 without the drop-in, `script` false if the drop-in lacks it, and `flags` None without a controller manager."""
 
     budget: int
     lease: int
-    timeout: float
+    script: bool
     flags: dict[str, str] | None
 
 
@@ -101,6 +101,6 @@ def read_heartbeats(root: Path) -> Heartbeats:
     return Heartbeats(
         budget=read_budget(root),
         lease=(int(lease) if lease.isdecimal() else 0) or DEFAULT_LEASE,
-        timeout=duration(yaml_reader.setting(kubelet, TIMEOUT) or "") or DEFAULT_TIMEOUT,
+        script=text_if_readable(root / DROP_IN) == drop_in(read_budget(root)),
         flags={name: value for name, value in flags.items() if value} if controller else None,
     )

@@ -60,7 +60,24 @@ def blocking(policies: Iterable[KubernetesObject], old: Sequence[Target], new: S
     return found
 
 
+def check_cilium_policies(kubectl: Kubectl, live: Objects) -> None:
+    """Cilium gives the identity kube-apiserver to the addresses of the Service, so the control planes would lose it."""
+    if known.CILIUM not in live or OWN_SLICE in live:
+        return
+    names = [
+        "/".join(filter(None, (policy["metadata"].get("namespace"), policy["metadata"]["name"])))
+        for kind in ("ciliumnetworkpolicies", "ciliumclusterwidenetworkpolicies")
+        for policy in kubectl.pages(f"/apis/cilium.io/v2/{kind}")
+        for spec in (policy.get("spec") or {}, *policy.get("specs", []))
+        if any("kube-apiserver" in rule.get("fromEntities", []) for rule in spec.get("ingress", []))
+    ]
+    if names:
+        advice = "Leave out cluster_pods_use_endpoint, or admit the entities host and remote-node instead."
+        raise Refused(f"These policies of Cilium admit the entity kube-apiserver, which the control planes would no longer be: {', '.join(names)}. {advice}")
+
+
 def check_policies(kubectl: Kubectl, live: Objects, new: Sequence[Target]) -> None:
+    check_cilium_policies(kubectl, live)
     old = [target for which in (OWN_SLICE, SLICE) for target in targets(live.get(which, {}))]
     if set(old) != set(new) and (names := blocking(kubectl.pages("/apis/networking.k8s.io/v1/networkpolicies"), old, new)):
         places = ", ".join(known.host_port(*target) for target in new)

@@ -23,6 +23,7 @@ OWN_SLICE = Reference("EndpointSlice", "default", API_SLICE)
 OF_API = (OWN_SLICE, ENDPOINTS, SLICE)
 KUBE_PROXY, CALICO_NODE = Reference("DaemonSet", "kube-system", "kube-proxy"), Reference("DaemonSet", "kube-system", "calico-node")
 AGENTS = (KUBE_PROXY, CALICO_NODE)
+CILIUM = Reference("ConfigMap", "kube-system", "cilium-config")
 API_VERSIONS = {"Deployment": "apps/v1", "DaemonSet": "apps/v1", "EndpointSlice": "discovery.k8s.io/v1"}
 MANAGER, TEMPLATE_HASH, SAME_NODE = "quorum.kubeadm", "quorum.kubeadm/template-hash", "PreferSameNode"
 POD_LABELS = {"k8s-app": DNS, NODE_DNS_LABEL: "node"}
@@ -36,7 +37,7 @@ def _object(which: Reference, **metadata: Any) -> KubernetesObject:
 
 
 def read(kubectl: Kubectl) -> Objects:
-    asked = as_list([_object(which) for which in (DEPLOYMENT, DAEMON_SET, SERVICE, *OF_API, *AGENTS)])
+    asked = as_list([_object(which) for which in (DEPLOYMENT, DAEMON_SET, SERVICE, *OF_API, *AGENTS, CILIUM)])
     found = kubectl.within().objects("get", "--ignore-not-found", "-f", "-", stdin=asked)
     return {Reference(one["kind"], one["metadata"]["namespace"], one["metadata"]["name"]): one for one in found}
 
@@ -107,4 +108,5 @@ def agents(live: Objects) -> list[Reference]:
 def state(live: Objects) -> dict[str, Any]:
     """`dns_and_api` of the module cluster_info."""
     listed = {str(which): ", ".join(dict.fromkeys(host_port(*one) for one in targets(live.get(which, {})))) for which in OF_API}
-    return {"dns": dns_state(live), "api": listed, "pings": {which.name: pings.read(live[which]) for which in agents(live)}}
+    ignored = {"dns_is_ignored": True} if CILIUM in live and live[CILIUM].get("data", {}).get("enable-service-topology") != "true" else {}
+    return {"dns": dns_state(live), "api": listed, "pings": {which.name: pings.read(live[which]) for which in agents(live)}, **ignored}

@@ -5,8 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, DEFAULT_TIMEOUT, ELECTION, GRACE, LEASE, ping_timeouts
@@ -133,29 +132,14 @@ def _check_nodes(situation: Situation, nodes: list[Node]) -> Iterator[Problem]:
         yield Problem(INPUT, wrong, "add them to it, or remove them from the cluster")
     untainted = [node["name"] for node in nodes if node["control_plane"] and all(taint["effect"] == "PreferNoSchedule" for taint in node["taints"])]
     if untainted and len(situation.control_planes) > 1 and grace <= API_SERVER_AWAY:
-        wrong = f"would evict the applications of a control plane whose API server fails, and no taint keeps them from {listed(untainted)}"
+        wrong = f"would take the applications of a control plane whose API server fails out of service, and no taint keeps them from {listed(untainted)}"
         yield Problem(INPUT, wrong, "restore the control plane taint and move them away, or add those hosts to the group workers and write a longer budget")
-
-
-def other_tolerations(cluster: Mapping[str, Any], toleration: int) -> str:
-    """The running pods that are evicted from a lost node after another time than new ones; empty for none."""
-    others = [one for one in cluster.get("pod_demands", {}).get("tolerations", []) if one["seconds"] != toleration]
-    more = [f" and {one['pods'] - len(one['names'])} more" if one["pods"] > len(one["names"]) else "" for one in others]
-    return "; ".join(f"{one['seconds']} s for {', '.join(one['names'])}{rest}" for one, rest in zip(others, more, strict=True))
 
 
 def warn_of_budget(situation: Situation) -> Iterator[str]:
     """What a reconfiguration leaves undone."""
     if excluded := [host for host in timings.step(situation).awaited if not situation.hosts[host].in_run]:
         yield f"The change of {INPUT} stays half done, because this run excludes {abridged(excluded, 10)}. Run again without --limit."
-    budget = situation.inputs.node_loss_budget
-    toleration = timings.toleration_of(timings.wanted_flags(situation, budget)["apiServer"])
-    changes = any(timings.toleration_of(flags) != toleration for flags in timings.running_flags(situation).values())
-    if changes and (others := other_tolerations(situation.request.cluster or {}, toleration)):
-        yield (
-            f"New pods will be evicted {toleration} s after their node is NotReady. Running pods keep their tolerations: {others}. "
-            "`kubectl rollout restart` replaces them."
-        )
 
 
 def warn_of_stale_caches(situation: Situation) -> Iterator[str]:

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
 
 Values = Mapping[str, Any]
@@ -125,6 +126,8 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
     lacks_proxy = situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
     if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
+    if inputs.pods_use_endpoint and inputs.pod_network == "cilium" and (switches or not cluster) and not _own_target(cluster or {}):
+        yield f"{API_INPUT}: Cilium's entity kube-apiserver will be the endpoint, so a policy that admits it to a webhook will not match the API servers."
     if inputs.pods_use_endpoint and switches and cluster and not _own_target(cluster) and (target := endpoint(without_secrets(inputs))):
         yield (
             f"{API_INPUT}: pods will reach the API at {known.host_port(*target)}. Policies of the pod network's own kinds must allow that, and "
@@ -173,7 +176,7 @@ def differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str]]:
     there, wanted = dns_state(cluster), known.CURRENT if inputs.get("dns_on_every_node") else ""
     new = "that of the Deployment coredns" if wanted and there == known.OUTDATED else words[wanted]
     of_dns = [("DNS on every node", words[there], new)] if "dns_and_api" in cluster and there != wanted else []
-    return [*of_dns, *api_differences(inputs, cluster), *_ping_differences(inputs, cluster)]
+    return [*of_dns, *api_differences(inputs, cluster), *_ping_differences(inputs, cluster), *evictions.differences(inputs, cluster)]
 
 
 def to_endpoint(inputs: Values) -> dict[str, Any]:
@@ -192,7 +195,13 @@ def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
     inputs, dns = plan["inputs"], dns_state(cluster)
     api, rollout = to_endpoint(inputs), {"dns": True, "wait": inputs["pod_network"] != "none" or bool(dns)}
     if goal == "update_dns":
-        return rollout if dns and "trial" not in plan and not _leaves_old_nodes(plan, cluster, plan["upgrade"]["version"]) else {}
+        if "trial" in plan:
+            return {}
+        # The new version may be the first that has admission policies.
+        policy = evictions.completion(inputs, cluster, expected=bool(plan["todo"]) and cluster.get("evictions", {}).get("seconds", 0) is None)
+        return {**policy, **(rollout if dns and not _leaves_old_nodes(plan, cluster, plan["upgrade"]["version"]) else {})}
+    if goal == "finish":
+        return evictions.completion(inputs, cluster, expected=bool(plan["initialise"] or plan["joining"] or plan["registering"]))
     if goal == "move_api":
         return api if api and (_own_target(cluster) or lacks_reconciler(cluster)) else {}
     if goal == "build_calico":
@@ -200,7 +209,7 @@ def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
     if goal == "switch":
         back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
         agents = {"ping_budgets": budgets, "wait_for_agents": True} if (budgets := _ping_budgets(inputs, cluster)) else {}
-        return {**(api or back), **agents, **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
+        return {**(api or back), **agents, **evictions.work(inputs, cluster), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
     # site and restore switch nothing on or off in an existing cluster. They wait for CoreDNS later, when there is a pod network.
     is_new = plan["initialise"] or plan["restore"] is not None
     # A first run that was killed before it got here has left one node. A snapshot brings its own DNS, and no obstacle may stop a restore.

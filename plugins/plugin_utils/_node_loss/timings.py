@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
     CONTROLLER_FLAGS,
     DEFAULT_LEASE,
     DEFAULT_TIMEOUT,
+    DEFAULT_TOLERATION,
     ELECTION,
     GRACE,
     LEASE,
@@ -37,7 +38,6 @@ PROPAGATION = 1
 # A controller manager that outlives an outage of the API blames the nodes for it. Below this grace period it has to give up sooner than by default.
 DEFAULT_ELECTIONS_FROM = 16
 SHORT_ELECTION = dict(zip(ELECTION, ("7s", "5s", "1s"), strict=True))
-DEFAULT_TOLERATION = 300
 
 
 def seconds(flags: Flags, name: str, default: float) -> float:
@@ -71,16 +71,12 @@ def _ours(budget: int, own: Mapping[str, Flags], minor: int) -> dict[str, Flags]
     is_short = grace_of({**monitor, **own["controllerManager"]}, minor) < DEFAULT_ELECTIONS_FROM
     # The three depend on each other, so one of the owner's leaves all to the owner.
     elections = {name: SHORT_ELECTION if is_short and set(ELECTION).isdisjoint(flags) else {} for name, flags in own.items()}
-    return {
-        "apiServer": dict.fromkeys(TOLERATIONS, str(min(3 * budget // 2, DEFAULT_TOLERATION))),
-        "controllerManager": {**monitor, **elections["controllerManager"]},
-        "scheduler": elections["scheduler"],
-    }
+    return {"controllerManager": {**monitor, **elections["controllerManager"]}, "scheduler": elections["scheduler"]}
 
 
 def wanted_flags(situation: Situation, budget: int | None) -> dict[str, Flags]:
     """The flags of the components with a budget, the owner's over ours."""
-    own = {name: flags_in(situation.inputs.kubeadm_config.get(name)) for name in ("apiServer", "controllerManager", "scheduler")}
+    own = {name: flags_in(situation.inputs.kubeadm_config.get(name)) for name in ("controllerManager", "scheduler")}
     ours = _ours(budget, own, situation.kubernetes_minor) if budget else {}
     return {name: {**ours.get(name, {}), **flags} for name, flags in own.items()}
 
@@ -168,17 +164,12 @@ def _shorter_timeout(situation: Situation, lease: int) -> dict[str, str]:
     """The fields that halve the timeout of a heartbeat.
 
     A slow API server can store one heartbeat at once, answer it just in time, and leave the next unanswered. So two timeouts have to fit into the grace period.
-    A cluster that has this Lease without the fields, as 0.23.0 and earlier built it, gets them with its next Lease.
     """
-    timeout, cluster = lease / 2, situation.request.cluster
+    timeout = lease / 2
     if timeout >= DEFAULT_TIMEOUT or any(name in host.inputs.kubelet_config for host in situation.nodes for name in (LEASE, TIMEOUT)):
         return {}
-    if stored := cluster and cluster["documents"]["kubelet"]:
-        is_older = scalar(stored, LEASE) == str(lease) and not duration(scalar(stored, TIMEOUT) or "")
-    else:
-        is_older = {one.get("timeout") for one in _running(situation).values() if one["lease"] == lease} == {DEFAULT_TIMEOUT}
     # Without the second field, the kubelet would also write its whole status that often.
-    return {} if is_older else {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"}
+    return {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"}
 
 
 def kubelet_fields(situation: Situation) -> dict[str, Mapping[str, Any]]:
@@ -194,4 +185,5 @@ def kubelet_fields(situation: Situation) -> dict[str, Mapping[str, Any]]:
 def kubelet_drift(host: str, plan: Mapping[str, Any], found: Mapping[str, Any]) -> list[tuple[str, str, str, str]]:
     """Subject, host, what is there and what is wanted, if the kubelet's drop-in is for another budget."""
     there, wanted = (f"{budget}s" if budget else "" for budget in (found.get("heartbeats", {}).get("budget"), plan["inputs"].get("node_loss_budget")))
+    there += "" if found.get("heartbeats", {}).get("script", True) else ", without the script for a slow API server"
     return [("kubelet node-loss budget", host, there, wanted)] if there != wanted and host not in plan.get("etcd_hosts", ()) else []

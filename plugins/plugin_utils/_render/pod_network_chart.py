@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import ping_environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote, normalized
@@ -51,6 +52,7 @@ def _cilium(situation: Situation) -> Values:
         copied = {"useDigest": False, **({"repository": f"{registry}/cilium/{name}"} if registry else {})}
         return {"image": copied} if registry or chart_bundle(situation) else {}
 
+    pings = [{"name": name, "value": value} for name, value in ping_environment(inputs.node_loss_budget or 0).items()]
     # Restarts the pods also if the endpoint's name stays and leads elsewhere.
     annotations = {"podAnnotations": {"quorum.kubeadm/endpoint": f"{inputs.endpoint_type} {inputs.endpoint_address}".strip()}}
     return {
@@ -62,6 +64,9 @@ def _cilium(situation: Situation) -> Values:
         **({} if "k8sServiceHostRef" in inputs.pod_network_values else {"k8sServiceHost": situation.endpoint_host}),
         "k8sServicePort": str(situation.endpoint_port),
         "kubeProxyReplacement": without_kube_proxy(situation),
+        # Cilium balances Services itself, also beside kube-proxy, and ignores trafficDistribution without this.
+        **({"loadBalancer": {"serviceTopology": True}} if inputs.dns_on_every_node else {}),
+        **({"extraEnv": pings} if pings else {}),
         # Otherwise a changed value would wait for the next restart.
         "rollOutCiliumPods": True,
         **annotations,

@@ -71,10 +71,12 @@ def deployment(place: Place, name: str, part: Part, image: str, taints: Sequence
         # The program has this file capability, and cannot be executed without it.
         "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"], "add": ["NET_BIND_SERVICE"]}},
     }
-    affinity = {
-        "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_term(node) for node in part.nodes]},
-        "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": _term(part.nodes[0])}],
-    }
+    # A pod that is bound to some nodes is not evicted early.
+    preferred = [{"weight": 1 if at else 100, "preference": _term(node)} for at, node in enumerate(part.nodes)]
+    required = {"nodeSelectorTerms": [_term(part.nodes[0])]}
+    affinity = (
+        {"preferredDuringSchedulingIgnoredDuringExecution": preferred} if part.nodes[1:] else {"requiredDuringSchedulingIgnoredDuringExecution": required}
+    )
     pod = {
         "affinity": {"nodeAffinity": affinity},
         "tolerations": [{"key": key, "operator": "Exists"} for key in sorted({taint["key"] for taint in taints if not _is_passing(taint)})],

@@ -13,6 +13,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PATCHES, flag
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -21,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kub
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import FieldPath, leaves, nested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, reservations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, evictions, reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, RefusedAdoption, mapping
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
@@ -142,6 +143,11 @@ def _cluster_configuration(facts: Facts, description: Description) -> None:
     description.set(extra_sans=[name for name in names if name not in implied["apiServer"].get("certSANs", [])])
     defaults = {**mapping(facts.defaults["cluster"]), "certificatesDir": "/etc/kubernetes/pki"}
     fields = _own_fields(nested(stored), defaults, implied)
+    if (budget := description.get("node_loss_budget")) and ("apiServer", "extraArgs") in fields:
+        # A budget has once set these for every pod. As the owner's flags they would stay.
+        former = [{"name": name, "value": str(evictions.early(budget))} for name in TOLERATIONS]
+        if own := [flag for flag in fields.pop(("apiServer", "extraArgs")) if flag not in former]:
+            fields["apiServer", "extraArgs"] = own
     if facts.has_external_etcd:
         description.set(etcd_topology="external")
         # kubeadm's default.

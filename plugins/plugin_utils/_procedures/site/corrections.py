@@ -23,7 +23,7 @@ ON_HOSTS = {
 }
 POD_NETWORK = ("__calico_applied", "__calico_pings_set", "__manifests_applied")
 FETCHED, REVOKED, SPREAD = "__kubeadm_init_fetched", "__site_revoked", "__site_spread"
-DNS_AND_API = "__visit_dns_and_api"
+DNS_AND_API, EVICTIONS = "__visit_dns_and_api", "__site_evictions"
 
 
 class Correction(TypedDict):
@@ -61,6 +61,7 @@ def completed(predicted: Sequence[Correction], plan: Mapping[str, Any], has_chan
         # With --limit, that task may have run for workers alone.
         "revoke the join credentials of an earlier run": plan["revoke"] and not plan["joining"] and any(has_changed(host, REVOKED) for host in plan["nodes"]),
         "set how pods reach DNS and the API": has_changed(plan["primary"], DNS_AND_API),
+        "set which pods are evicted early from a lost node": not plan["joining"] and any(has_changed(host, EVICTIONS) for host in plan["nodes"]),
         "spread CoreDNS over two nodes": not plan["joining"] and any(has_changed(host, SPREAD) for host in plan["nodes"]),
     }
     further = [Correction(hosts=[], changes=[change]) for change, is_made in of_cluster.items() if is_made]

@@ -10,10 +10,17 @@ from collections.abc import Iterable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import new_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import plan as forwarding
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions
+
+
+def _evictions(situation: Situation) -> list[tuple[list[str], str]]:
+    is_due = evictions.completion(without_secrets(situation.inputs), situation.request.cluster or {})
+    return [(["lost nodes"], "pods that lose nothing by it are evicted early, while a worker is left")] if is_due else []
 
 
 def summary(situation: Situation, first: str = "initialises the cluster", heading: str = "", further: Iterable[tuple[list[str], str]] = ()) -> list[str]:
@@ -24,7 +31,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     inputs, course = situation.inputs, situation.course
     cluster = f"the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version})"
     members = [host.host for host in dedicated.joining(situation)]
-    ports = forwarding.summary_rows(situation)
+    ports = [*forwarding.summary_rows(situation), *_evictions(situation)]
     if not course.initialise and not course.joining and not course.registering and not members:
         return [f"Plan: every host of this run belongs to {cluster} already; none has to join.", *aligned(ports)]
     restored = situation.request.restoration

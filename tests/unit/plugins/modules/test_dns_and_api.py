@@ -178,6 +178,26 @@ def test_such_a_policy_stops_a_switch_but_not_a_recovery(cluster):
     assert cluster.converge(**ON)
 
 
+def with_cilium(cluster, topology):
+    cluster.live.update(by_reference([{"kind": "ConfigMap", "metadata": known.CILIUM._asdict(), "data": {"enable-service-topology": topology}}]))
+
+
+def test_a_policy_that_admits_ciliums_entity_stops_the_switch(cluster):
+    with_cilium(cluster, "true")
+    rule = {"metadata": {"namespace": "shop", "name": "webhook"}, "spec": {"egress": [{"toEntities": ["kube-apiserver"]}]}}
+    cluster.lists["ciliumnetworkpolicies"] = [rule]
+    assert cluster.converge(True, check_policies=True, **ON)
+    rule["specs"] = [{"ingress": [{"fromEntities": ["kube-apiserver"]}]}]
+    with pytest.raises(Refused, match="shop/webhook"):
+        cluster.converge(True, check_policies=True, **ON)
+
+
+@pytest.mark.parametrize("topology", ["true", "false"])
+def test_a_cilium_that_ignores_dns_on_every_node_is_seen(cluster, topology):
+    with_cilium(cluster, topology)
+    assert known.state(cluster.live).get("dns_is_ignored", False) is (topology == "false")
+
+
 def test_our_traffic_distribution_is_not_reported_as_the_owners_edit():
     edits = [Edit(dotted("spec.trafficDistribution"), "PreferSameNode"), Edit(("f:metadata", "f:annotations", f"f:{FORMER_DISTRIBUTION}"), "")]
     reports = [addon_edits.report({}, {"service": addon_edits.Edited({}, kept, [], "")}) for kept in (edits, edits[:1])]

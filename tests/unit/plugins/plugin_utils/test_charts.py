@@ -104,6 +104,13 @@ def test_cilium_follows_the_cluster(disabled):
     assert "cls_bpf" in made["nodes"]["w1"]["modules_to_load"]
 
 
+def test_cilium_keeps_dns_on_the_node_and_gets_the_ping_timeouts():
+    inputs = {"cluster_pod_network": "cilium", "cluster_dns_on_every_node": True, "cluster_node_loss_budget": 20}
+    values = plan(inputs=inputs)["charts"]["pod_network"]["values"]
+    assert values["loadBalancer"] == {"serviceTopology": True}
+    assert values["extraEnv"] == [{"name": "HTTP2_READ_IDLE_TIMEOUT_SECONDS", "value": "2"}, {"name": "HTTP2_PING_TIMEOUT_SECONDS", "value": "6"}]
+
+
 def test_flannel_has_the_networks_by_family():
     values = plan(inputs={"cluster_pod_network": "flannel", **IPV6_FIRST}, found=with_ipv6())["charts"]["pod_network"]["values"]
     assert (values["podCidr"], values["podCidrv6"]) == ("10.244.0.0/16", "fd00:10:244::/56")

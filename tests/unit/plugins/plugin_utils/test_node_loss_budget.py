@@ -57,7 +57,7 @@ def visit(plan, host, found):
     found[host]["heartbeats"] = {
         "budget": plan["inputs"]["node_loss_budget"] or 0,
         "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
-        "timeout": timings.seconds(plan["kubeadm"]["kubelet_configuration"], TIMEOUT, 10),
+        "script": True,
         "flags": {**flags(plan), **flags(plan, "apiServer")} if host in CONTROL_PLANES else None,
     }
 
@@ -83,7 +83,7 @@ def test_a_new_cluster_gets_all_timings_at_once():
     plan = make_plan(request(inputs={BUDGET: 10}))
     assert flags(plan) == {GRACE: "8s", "node-monitor-period": "1s", **timings.SHORT_ELECTION}
     assert flags(plan, "scheduler") == timings.SHORT_ELECTION
-    assert [flags(plan, "apiServer")[name] for name in TOLERATIONS] == ["15", "15"]
+    assert set(TOLERATIONS).isdisjoint(flags(plan, "apiServer"))
     assert plan["kubeadm"]["kubelet_configuration"] == {"cgroupDriver": "systemd", LEASE: 5, TIMEOUT: "2.5s", "nodeStatusReportFrequency": "5m0s"}
 
 
@@ -107,35 +107,9 @@ def storing(lease, timeout):
     return {**CLUSTER, "documents": {**CLUSTER["documents"], "kubelet": f"{LEASE}: {lease}\n{TIMEOUT}: {timeout}\n"}}
 
 
-@pytest.mark.parametrize(
-    ("stored", "budget", "timeout"),
-    [
-        (storing(12, "0s"), 20, None),
-        (storing(12, "0s"), 19, "5.5s"),
-        # Before its controller managers wait longer, the kubelets stay as they are.
-        (storing(12, "0s"), 22, None),
-        (storing(12, "6s"), 20, "6s"),
-        # The owner has removed a value.
-        (storing(12, "4s"), 20, "6s"),
-        (storing(8, "0s"), 20, "6s"),
-    ],
-)
-@pytest.mark.parametrize("on_the_nodes", [4, 6, 10])
-def test_a_cluster_without_the_shorter_timeout_gets_it_only_with_another_lease(stored, budget, timeout, on_the_nodes):
-    """The nodes do not count: a patch, an edit or a recent join can set one apart."""
-    found = built(20)
-    for host in SIX:
-        found[host]["heartbeats"]["timeout"] = on_the_nodes
-    assert reconfigure(found, {BUDGET: budget}, stored)["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
-
-
-@pytest.mark.parametrize(("on_the_nodes", "timeout"), [(10, None), (6, "6s")])
-def test_without_the_config_map_the_nodes_tell_of_the_timeout(on_the_nodes, timeout):
-    found = built(20)
-    for host in SIX:
-        found[host]["heartbeats"]["timeout"] = on_the_nodes
-    lacking = {**CLUSTER, "documents": {**CLUSTER["documents"], "kubelet": None}}
-    assert reconfigure(found, {BUDGET: 20}, lacking)["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
+@pytest.mark.parametrize("stored", [storing(12, "0s"), storing(12, "4s"), storing(8, "0s")])
+def test_a_cluster_without_the_shorter_timeout_gets_it(stored):
+    assert reconfigure(built(20), {BUDGET: 20}, stored)["kubeadm"]["kubelet_configuration"][TIMEOUT] == "6s"
 
 
 def test_a_host_with_its_own_lease_leaves_the_timeout_of_all_to_the_owner():
@@ -249,7 +223,7 @@ def test_what_a_node_has_is_read_from_its_files(tmp_path):
     for path, text in {DROP_IN: drop_in(10), "var/lib/kubelet/config.yaml": f"kubeReserved:\n  cpu: 70m\n{LEASE}: 5\n{TIMEOUT}: 2.5s\n"}.items():
         (tmp_path / path).parent.mkdir(parents=True)
         (tmp_path / path).write_text(text)
-    assert read_heartbeats(tmp_path) == {"budget": 10, "lease": 5, "timeout": 2.5, "flags": None}
+    assert read_heartbeats(tmp_path) == {"budget": 10, "lease": 5, "script": True, "flags": None}
     assert read_reserved(tmp_path) == {"kubeReserved": {"cpu": "70m"}}
     (tmp_path / DROP_IN).write_text(drop_in(10).replace("=3", "=30"))
     assert read_heartbeats(tmp_path)["budget"] == 0
@@ -260,7 +234,9 @@ def test_every_drop_in_that_nodes_can_have_tells_its_budget(tmp_path, release):
     """The whole text is compared, so a change of the script is a new format."""
     (tmp_path / DROP_IN).parent.mkdir(parents=True)
     (tmp_path / DROP_IN).write_text((FIXTURES / f"heartbeats/drop-in-{release}.conf").read_text())
-    assert read_heartbeats(tmp_path)["budget"] == 20
+    heartbeats = read_heartbeats(tmp_path)
+    drift = timings.kubelet_drift("w1", {"inputs": {"node_loss_budget": 20}}, {"heartbeats": heartbeats})
+    assert (heartbeats["budget"], len(drift)) == (20, release == "0.21.0")
 
 
 def test_only_a_heartbeat_that_timed_out_makes_the_kubelet_reconnect():
@@ -285,19 +261,21 @@ def with_pods(*memory):
     return {**CLUSTER, "pod_demands": pod_demands([{"metadata": {"name": "w1"}, "status": {"allocatable": {"cpu": "2", "memory": "3800Mi"}}}], pods)}
 
 
-def test_the_plan_and_verify_name_pods_with_old_tolerations():
-    cluster = with_pods(*["1Mi"] * 12)
-    (warning,) = [one for one in reconfigure(built(None), {BUDGET: 10}, cluster)["warnings"] if "tolerations" in one]
-    assert "300 s for shop/web-0, " in warning and "shop/web-9 and 2 more" in warning
-    text, exceeds = cost({"node_loss_budget": 10}, cluster, built(10))
-    assert "within 10 s, and are evicted 15 s later (300 s for shop/web-0" in text and not exceeds
+def test_verify_names_pods_with_other_tolerations():
+    cluster, found = with_pods(*["1Mi"] * 12), built(10)
+    text, exceeds = cost({"node_loss_budget": 10}, {**cluster, "evictions": {"seconds": 15}}, found)
+    assert "within 10 s, and are evicted 300 s later, or 15 s if they lose nothing by it; " in text and not exceeds
+    for host in CONTROL_PLANES:
+        found[host]["heartbeats"]["flags"].update(dict.fromkeys(TOLERATIONS, "15"))
+    text, _exceeds = cost({"node_loss_budget": 10}, cluster, found)
+    assert "evicted 15 s later (300 s for shop/web-0" in text and "shop/web-9 and 2 more" in text
     text, exceeds = cost({"node_loss_budget": 10}, cluster, built(None))
     assert "within 56 s, and are evicted 300 s later; " in text and exceeds
 
 
 def test_pods_are_read_only_for_these_inputs():
     assert not any(needs_pod_demands({}, procedure, built(None)["w1"]) for procedure in ("reconfigure", "upgrade", "verify"))
-    assert needs_pod_demands({}, "reconfigure", built(10)["w1"]) and needs_pod_demands(RESERVE, "upgrade", {})
+    assert needs_pod_demands({}, "verify", built(10)["w1"]) and needs_pod_demands(RESERVE, "upgrade", {})
 
 
 def sized(memory):
