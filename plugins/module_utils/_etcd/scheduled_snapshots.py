@@ -18,7 +18,12 @@ TIMER, SERVICE = "quorum-etcd-snapshots.timer", "quorum-etcd-snapshots.service"
 DIRECTORY = "var/lib/quorum.kubeadm/snapshots"
 
 
-class ScheduledSnapshots(TypedDict):
+class _OfSchedules(TypedDict, total=False):
+    due: str | None
+    """When the one after the last is to be taken."""
+
+
+class ScheduledSnapshots(_OfSchedules):
     """What is known of them on a host."""
 
     scheduled: bool
@@ -37,7 +42,10 @@ def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
     shown = unit_properties(runner(["systemctl", "show", "--property=Id,ActiveState,Result", TIMER, SERVICE]).stdout)
     units = {unit.get("Id"): unit for unit in shown}
     return ScheduledSnapshots(
-        scheduled=units.get(TIMER, {}).get("ActiveState") == "active", last=last, failed=units.get(SERVICE, {}).get("Result", "success") != "success"
+        scheduled=units.get(TIMER, {}).get("ActiveState") == "active",
+        last=last,
+        failed=units.get(SERVICE, {}).get("Result", "success") != "success",
+        due=next_due(root / "etc/systemd/system" / TIMER, last, runner),
     )
 
 

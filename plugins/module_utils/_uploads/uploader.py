@@ -18,6 +18,7 @@ import socket
 import ssl
 import subprocess
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from pathlib import Path
 from typing import IO, Any, Callable, Collection, Iterator, Mapping, Sequence, cast
 
@@ -112,10 +113,11 @@ def store(
     file: Path,
     write: Callable[[], archive.Description],
     former: Collection[str] = (),
+    since: str = "",
 ) -> tuple[ArchiveName, str]:
     """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted.
 
-    ids: of the CA and of etcd, as names have them.
+    ids: of the CA and of etcd, as names have them. since: archives that were taken before this time stay.
     """
     earlier = archives(destination.names())
     for name in earlier:
@@ -127,7 +129,7 @@ def store(
     destination.put(file, str(name))
     logging.info("uploaded %s, %.1f MiB", name, file.stat().st_size / 2**20)
     try:
-        for old in surplus(earlier, name, keep, former):
+        for old in surplus((one for one in earlier if one.taken.strftime(archive.TIME) >= since), name, keep, former):
             destination.delete(str(old))
             logging.info("deleted %s", old)
     except OSError as error:
@@ -135,7 +137,16 @@ def store(
     return name, ""
 
 
-def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
+def with_recipients(before: Mapping[str, Any], recipients: Sequence[str], now: datetime) -> dict[str, Any]:
+    """Return what changes in the status. Nothing here shows that anybody has the secret of a new key, so it replaces no archive that only other keys open.
+
+    A new host knows nothing of earlier archives, and leaves them to the others. The status of an earlier release has no recipients.
+    """
+    is_new = not before or set(recipients).isdisjoint(before.get("recipients", recipients))
+    return {"recipients": list(recipients), "since": (now - TOLERANCE).strftime(archive.TIME) if is_new else before.get("since", "")}
+
+
+def upload(settings: Mapping[str, Any], root: Path, since: str = "") -> dict[str, str]:
     """Return what changes in the status."""
     began, own, destination = _now(), read_control_plane(root), checked_destination(settings, root)
     if missing := shared_keys.missing(shared_keys.read(root)):
@@ -149,7 +160,8 @@ def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
     ids = short_hash(own.ca_hash), short_id(etcd.asker_with(context, ETCD_ANSWER)(f"{url}/v3/maintenance/status", {})["header"]["cluster_id"])
     former = shared_keys.history(shared_keys.read(root))["certificates"]
     with etcd_lock.turn(context, url, LOCK, etcd_lock.PATIENCE + TRANSFER):
-        name, problem = store(destination, ids, began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root), former)
+        write = partial(_write_archive, file, settings["recipients"], own.ca_hash, root)
+        name, problem = store(destination, ids, began, settings["keep"], file, write, former, since)
     return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
 
 
@@ -166,8 +178,9 @@ def main(action: str) -> None:
     # So that a service which is stopped releases its locks.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with status.attempt(ROOT) as result:
+        result.update(with_recipients(result, settings["recipients"], _now()))
         try:
-            result.update(upload(settings, ROOT))
+            result.update(upload(settings, ROOT, result["since"]))
         except (*PROBLEMS, KeyboardInterrupt) as error:
             result.update(problem=str(error) or status.INTERRUPTED)
     if result["problem"]:

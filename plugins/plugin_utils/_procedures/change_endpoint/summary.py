@@ -133,8 +133,6 @@ def closing(situation: Situation) -> list[str]:
     if change is None or change.is_complete:
         return [f"Done: {NOTHING}."]
     rows = [*_kubeconfigs(change), (["backups"], f"{DIRECTORY / BACKUPS} on each host has what was replaced there")]
-    if change.endpoints.old:
-        rows.append((["snapshots"], "earlier ones have the old endpoint: run quorum.kubeadm.snapshot for a new one"))
     rows += _stops(change, change.daemons.left_running, "{} left running: stop it if the new endpoint does not depend on it")
     for server, pods in change.endpoints.pods.items():
         if change.endpoints.is_api_server(server):

@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from datetime import datetime
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE
 
+TAKE_NOW = "run `systemctl start quorum-etcd-snapshots` there"
 # The share of its quota that a database may take.
 NEARLY_FULL = 0.8
 
@@ -106,8 +109,13 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     found = {host: evidence.found[host]["snapshots"] for host in _member_hosts(evidence) if host in evidence.found}
     problems = [f"the timer is not running on {host}: {RUN_SITE}" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
+    late = {host: due for host, told in found.items() if (due := told.get("due")) and evidence.now - datetime.fromisoformat(due) > OVERDUE}
+    problems += [f"the one that was due at {due} is missing on {host}: {TAKE_NOW}" for host, due in late.items()]
     last = _listed(f"{told['last'] or 'none yet'} on {host}" for host, told in found.items())
-    yield _judge("etcd's snapshots are taken on schedule", problems, f"the last {last}", unchecked="" if found else NO_HOST)
+    is_proven = all(told["last"] for told in found.values())
+    detail = f"the last {last}" if is_proven else f"the last {last}; to take one now, {TAKE_NOW}"
+    judged = _judge("etcd's snapshots are taken on schedule", problems, detail, unchecked="" if found else NO_HOST)
+    yield judged._replace(warning=bool(judged.passed) and not is_proven)
 
 
 def _mebibytes(size: int) -> str:

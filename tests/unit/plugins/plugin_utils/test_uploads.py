@@ -125,9 +125,9 @@ def test_an_error_of_age_is_reported(tmp_path):
         pipe.write(bytes(2**20))
 
 
-def stored(tmp_path, files, keep, began=None):
+def stored(tmp_path, files, keep, began=None, since=""):
     lay_out(tmp_path, {"archive": "new", **{f"storage/{file}": "old" for file in files}})
-    return uploader.store(Directory(tmp_path / "storage"), IDS, began or datetime.now(UTC), keep, tmp_path / "archive", lambda: described(False))
+    return uploader.store(Directory(tmp_path / "storage"), IDS, began or datetime.now(UTC), keep, tmp_path / "archive", lambda: described(False), (), since)
 
 
 @pytest.mark.parametrize(("keep", "hours"), [(0, [-2, -1, 0]), (1, [0]), (2, [-1, 0])])
@@ -135,6 +135,22 @@ def test_only_the_oldest_archives_of_this_cluster_are_deleted(tmp_path, keep, ho
     others = ["notes.txt", name(-9, ca="bbbbbbbb"), name(-9, etcd="22222222"), name(-9, cluster="production-2"), name(10**6)]
     stored(tmp_path, [*others, name(-2), name(-1), f".{name(-3)}.partial"], keep)
     assert set(Directory(tmp_path / "storage").names()) == {*others, *map(name, hours)}
+
+
+@pytest.mark.parametrize(
+    ("before", "recipients", "hours"),
+    [
+        ({"recipients": ["a"], "since": ""}, ["b"], [-3, 0]),
+        ({}, ["b"], [-3, 0]),
+        ({"recipients": ["a", "b"], "since": ""}, ["b", "c"], [0]),
+        ({"unfinished": False}, ["b"], [0]),
+    ],
+    ids=["another key", "a new host", "a key stays", "an earlier release"],
+)
+def test_archives_for_a_new_key_do_not_replace_those_for_the_old_one(tmp_path, before, recipients, hours):
+    changed = uploader.with_recipients(before, recipients, TAKEN - timedelta(hours=2))
+    stored(tmp_path, [name(-3), name(-2), name(-1)], 1, since=uploader.with_recipients(changed, recipients, TAKEN)["since"])
+    assert set(Directory(tmp_path / "storage").names()) == set(map(name, hours))
 
 
 def test_the_archive_that_another_control_plane_has_just_uploaded_is_enough(tmp_path):
@@ -217,6 +233,18 @@ def test_verify(changes, passed, words):
         found["uploads"] = {"scheduled": True, "last": f"{NOW:%FT%TZ}", "url": "s3://a/b", "due": f"{NOW:%FT%TZ}", "problem": "", **changes}
     (check,) = (one for one in world.verdict() if one.name.startswith("Archives"))
     assert (check.passed, check.warning, words in check.detail) == (passed, "last" in changes, True)
+
+
+@pytest.mark.parametrize(
+    ("changes", "marks"), [({}, (True, False)), ({"last": None}, (True, True)), ({"due": f"{NOW - timedelta(hours=2):%FT%TZ}"}, (False, False))]
+)
+def test_verify_of_local_snapshots_needs_one_that_is_on_time(changes, marks):
+    world = healthy()
+    world.plan["inputs"]["snapshot_schedule"] = "daily"
+    for host, found in world.found.items():
+        found["snapshots"] = {"scheduled": True, "failed": False, "last": f"{NOW:%FT%TZ}", "due": f"{NOW:%FT%TZ}", **(changes if host == "cp2" else {})}
+    (check,) = (one for one in world.verdict() if one.name.startswith("etcd's snapshots"))
+    assert (check.passed, check.warning) == marks
 
 
 def verdict_on(tmp_path, uploaded):
