@@ -9,6 +9,9 @@
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
+    __unprepared: >-
+      {{ ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='visit_failed', default=''))
+         | selectattr('1') | map('join', ': ') | list }}
   tasks:
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
@@ -93,13 +96,27 @@
       ansible.builtin.include_tasks: tasks/maintenance/first_gates.yml
       when: planned.rules is defined
 
-    - name: Prepare the package manager
-      ansible.builtin.import_tasks: tasks/nodes/package_manager.yml
+    - name: Prepare the packages
+      any_errors_fatal: false
+      block:
+        - name: Prepare the package manager
+          ansible.builtin.import_tasks: tasks/nodes/package_manager.yml
 
-    - name: Complete interrupted package installations
-      quorum.kubeadm.interrupted_packages:
-      # Of a node that leaves and is dead, nothing was found.
-      when: found.node is defined and found.node.packages_interrupted
+        - name: Complete interrupted package installations
+          quorum.kubeadm.interrupted_packages:
+          # Of a node that leaves and is dead, nothing was found.
+          when: found.node is defined and found.node.packages_interrupted
+      rescue:
+        # The host has to stay in the run until the Lease is released.
+        - name: Record the failure
+          ansible.builtin.set_fact:
+            visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+
+    - name: End the run after a failure
+      ansible.builtin.include_tasks: tasks/maintenance/not_started.yml
+      vars:
+        __first_failures: "{{ __unprepared }}"
+      when: inventory_hostname == ansible_play_hosts | first and __unprepared | length > 0
 
     - name: Start measuring availability
       run_once: true

@@ -10,6 +10,15 @@
   vars:
     plan: "{{ planned.plan }}"
     failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits + ([] if is_intended else late_harm) }}"
+    # A run that has changed nothing keeps no other procedure out. These two work on all hosts before their first visit.
+    is_unfinished: >-
+      {{ failed | length > 0
+         and (plan.lease.left or plan.change_endpoint is truthy or plan.rotate_ca | default(none) is truthy or touched | length > 0) }}
+    # The gate is the first step of a visit, but for the owner's hook.
+    touched: >-
+      {{ walk.visits.nodes | map('extract', hostvars) | selectattr('visit_stage', 'defined')
+         | map(attribute='__node_maintenance_enter_gate.failed', default=false) | reject('true') | list
+         + walk.visits.nodes | map('extract', hostvars) | map(attribute='visit_hook', default='') | select | list }}
     is_intended: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
     late_harm: >-
       {{ measured_records.results | default([]) | map(attribute='harm', default=[]) | flatten | map('regex_replace', '^', 'a client saw harm: ') }}
@@ -45,7 +54,7 @@
           block:
             - name: Release the Lease
               quorum.kubeadm.procedure_lease:
-                state: "{{ (failed | length > 0) | ternary('marked', 'free') }}"
+                state: "{{ is_unfinished | ternary('marked', 'free') }}"
                 run: "{{ plan.lease.run }}"
                 procedure: "{{ procedure }}"
                 failed: "{{ failed | join('; ') }}"

@@ -133,6 +133,22 @@ def test_a_failed_drain_is_undone_and_a_lost_hook_is_no_success(run, answers, ca
     assert run("-ereboot_all=yes", lease=UNFINISHED, answers=answers)[:2] == (False, f"gate {calls}")
 
 
+@pytest.mark.parametrize(
+    ("fails", "state", "lease"),
+    [
+        ("package_manager.1", {}, "free"),
+        ("package_manager.1", {"lease": UNFINISHED}, "marked"),
+        ("maintenance_gate.1", {}, "free"),
+        ("maintenance_gate.1", {"lease": UNFINISHED}, "marked"),
+        ("maintenance_gate.2", {}, "marked"),
+        ("node_drain:drained.1", {}, "marked"),
+    ],
+)
+def test_a_run_that_has_touched_no_node_leaves_no_lease_of_its_own(run, fails, state, lease):
+    succeeds, calls, output = run("-ereboot_all=yes", answers={fails: FAILED}, **state)
+    assert (succeeds, calls.split()[-1]) == (False, lease) and FAILED["msg"] in output
+
+
 def test_a_hook_with_a_missing_role_fails_its_visit(run):
     succeeds, calls, output = run("-ereboot_all=yes", hook="- include_role: {name: no_such_role}")
     assert (succeeds, calls) == (False, "gate pending return marked") and "w1: Load a role or task file: it failed (hook before_drain); and the hook" in output

@@ -24,23 +24,8 @@
   when: inventory_hostname == ansible_play_hosts | first and planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
 - name: End the run after a failure
+  ansible.builtin.import_tasks: not_started.yml
   run_once: true
   vars:
     __first_failures: "{{ planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) }}"
   when: __first_failures | length > 0 and not hostvars.localhost.__progress.is_clean
-  block:
-    # A run that has changed nothing keeps no other procedure out.
-    - name: Release the Lease
-      quorum.kubeadm.procedure_lease:
-        state: "{{ plan.lease.left | ternary('marked', 'free') }}"
-        run: "{{ plan.lease.run }}"
-        takes_over: "{{ plan.lease.takes_over }}"
-        procedure: "{{ procedure }}"
-        failed: "{{ __first_failures | join('; ') }}"
-      delegate_to: "{{ plan.primary }}"
-
-    - name: Check that the procedure can start
-      ansible.builtin.fail:
-        msg: |-
-          {{ __first_failures | join('; ') }}
-          Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options.

@@ -33,6 +33,7 @@
 
     - name: Acquire the Lease
       quorum.kubeadm.procedure_lease:
+        options: "{{ planned.options | default(omit) }}"
         run: "{{ plan.lease.run }}"
         takes_over: "{{ plan.lease.takes_over }}"
         procedure: "{{ procedure }}"

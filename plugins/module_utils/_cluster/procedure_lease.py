@@ -95,7 +95,8 @@ def left_by_another(before: KubernetesObject | None, run: str) -> str:
     """Say which other run has failed. Only a person may pass over that. An unattended run begins its own reason with its name."""
     annotations = before["metadata"].get("annotations", {}) if before else {}
     failed = annotations.get(FAILED, "")
-    return f"{annotations.get(PROCEDURE)} did not finish ({failed}): run that playbook" if failed and not failed.startswith(f"{run}: ") else ""
+    again = f"run that playbook with {annotations[OPTIONS]}" if annotations.get(OPTIONS) else "run that playbook"
+    return f"{annotations.get(PROCEDURE)} did not finish ({failed}): {again}" if failed and not failed.startswith(f"{run}: ") else ""
 
 
 def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
