@@ -68,12 +68,9 @@
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Configure and restart containerd
-      ansible.builtin.include_tasks: tasks/nodes/containerd.yml
+      ansible.builtin.include_tasks: tasks/site/restart_containerd.yml
       # The difference has been shown.
       when: not ansible_check_mode
-
-    - name: Check containerd
-      ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Install Kubernetes on the nodes
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"

@@ -78,6 +78,7 @@ class ActionModule(ControllerAction):
         "cluster": {"type": "dict"},
         "online": {"type": "bool", "default": False},
         "must_pass": {"type": "bool", "default": True},
+        "drained": HOSTS,
     }
 
     def _request(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> Request:
@@ -115,6 +116,7 @@ class ActionModule(ControllerAction):
             online=arguments["online"],
             lease_verdict=judge(living["lease"]["run"], own) if living and living.get("lease") else "unknown",
             vault=vault.has_identity(self._loader),
+            drained=None if arguments["drained"] is None else frozenset(map(str, arguments["drained"])),
         )
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -138,7 +140,8 @@ class ActionModule(ControllerAction):
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
         plan["summary"] += rule_lines(rules, request, plan, time.time())
         plan["warnings"] += rule_warnings(rules, request, plan)
-        print_lines(plan["summary"])
+        # The first plan has said it.
+        print_lines([] if request.drained else plan["summary"])
         result = {"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]}
         if TAKEOVER in procedure.words:
             result["options"] = options_of(request, context.CLIARGS.get("subset") or "")

@@ -9,7 +9,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import obstacles, reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import drained, obstacles, reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.summary import kubelet_lines
 
 
 class ActionModule(ControllerAction):
@@ -23,4 +24,7 @@ class ActionModule(ControllerAction):
         in_the_way = obstacles(drift)
         if in_the_way:
             return {"failed": True, "msg": "\n".join(in_the_way)}
-        return {"changed": False, **reconfiguration(drift, arguments["plan"])}
+        made = reconfiguration(drift, arguments["plan"])
+        hosts = drained(made, arguments["plan"], drift_action.gathered(arguments, task_vars).files)
+        print_lines(list(kubelet_lines(made, hosts, arguments["plan"])))
+        return {"changed": False, **made, "drained": hosts}

@@ -38,6 +38,10 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 
 
+def _is_on_trial(found: Mapping[str, Any]) -> bool:
+    return bool(found.get("node", {}).get("containerd", {}).get("configuration", {}).get("on_trial"))
+
+
 def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
     """Workers come first: a configuration that does not work costs least there."""
     results = {str(host): result for host in hostvars for result in [stored(hostvars, host, "containerd_configured")] if result}
@@ -45,7 +49,9 @@ def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, 
     nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}
     managed = (host for host in results if host in nodes and nodes[host]["keeps_containerd"] and not nodes[host].get("existing_runtime"))
     members = sorted(managed, key=lambda host: bool(nodes[host]["control_plane"]))
-    pending = [host for host in members if results[host].get("changed")]
+    # A killed run has restarted these, and has not seen whether they work.
+    unjudged = [host for host in members if _is_on_trial(stored(hostvars, host, "found") or {})]
+    pending = [*unjudged, *(host for host in members if results[host].get("changed") and host not in unjudged)]
     return {"pending": pending, "others": [host for host in members if pending and host not in pending]}
 
 

@@ -92,6 +92,11 @@ options:
     type: bool
     default: true
     version_added: 0.17.0
+  drained:
+    description: The hosts that C(reconfigure) has to drain, as M(quorum.kubeadm.cluster_reconfiguration) has found them after a first plan.
+    type: list
+    elements: str
+    version_added: 0.25.0
 seealso:
   - module: quorum.kubeadm.cluster_host_info
   - module: quorum.kubeadm.cluster_info

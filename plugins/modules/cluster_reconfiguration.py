@@ -40,6 +40,13 @@ hosts:
     C(labels), C(taints) and C(absent_taints).
   returned: success
   type: dict
+drained:
+  description: The hosts that have to be drained, because their kubelet gets another CPU, memory or topology policy.
+  returned: success
+  type: list
+  elements: str
+  sample: [w1]
+  version_added: 0.25.0
 shared:
   description: What the cluster keeps for all nodes and has to be written, as M(quorum.kubeadm.kubeadm_upload) names it.
   returned: success

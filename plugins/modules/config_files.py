@@ -17,6 +17,7 @@ description:
   - Creates missing parent directories, so it works before the service is installed, also in check mode.
   - Reloads or restarts the units that read the files if one was written. It also does so if a running unit has not loaded its files since they were written,
     or failed to, so that the next run completes an interrupted one.
+  - If a unit that ran does not stay up with the new files, it gets the old ones back, and the module fails.
 extends_documentation_fragment: [quorum.kubeadm.units, quorum.kubeadm.attributes.changes]
 attributes: {diff_mode: {support: full}}
 options:
@@ -130,15 +131,16 @@ enabled_units:
 import os  # noqa: E402
 import shutil  # noqa: E402
 import tempfile  # noqa: E402
-from typing import Any  # noqa: E402
+from pathlib import Path  # noqa: E402
+from typing import Any, Callable  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up, in_memory  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment, run  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, take_in  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, take_in_or_back  # noqa: E402
 
 
 def validate(module: AnsibleModule, text: TextFile, words: list[str], hidden: str | None) -> None:
@@ -156,6 +158,18 @@ def validate(module: AnsibleModule, text: TextFile, words: list[str], hidden: st
     if answer.rc != 0:
         said = without_hidden((answer.stderr or answer.stdout).replace(trial, text.path).strip(), hidden)
         module.fail_json(msg=f"{text.path} was not written, `{' '.join(words)}` refuses it: {said}", rc=answer.rc)
+
+
+def way_back(paths: list[Path]) -> Callable[[], None]:
+    """Return a function that makes these files what they are now."""
+    restore, absent = in_memory(paths), [path for path in paths if not path.exists()]
+
+    def put_back() -> None:
+        restore()
+        for path in absent:
+            path.unlink(missing_ok=True)
+
+    return put_back
 
 
 def main() -> None:
@@ -188,6 +202,7 @@ def main() -> None:
         pending = unwritten(TextFile(path, content_of(file), mode_of(file)) for path, file in files.items())
         backups = back_up(module, (text for text, _found in pending))
         if not module.check_mode:
+            put_back = way_back([Path(text.path) for text, _found in pending])
             for path in directories:
                 os.makedirs(path, mode=0o755)
             for text, _found in pending:
@@ -197,7 +212,7 @@ def main() -> None:
                 write(text)
                 module.set_default_selinux_context(text.path, False)
             if pending or directories or units.stale:
-                take_in(run, units, reload, restart)
+                take_in_or_back(run, units, reload, restart, put_back)
             enable(run, module.params["boot_units"], disabled, bool(pending))
     except ValueError as error:
         module.fail_json(msg=str(error))

@@ -91,6 +91,11 @@ files:
     wanted:
       description: What is to be in it.
       type: str
+needs_drain:
+  description: Whether the kubelet is to get settings that running pods cannot follow, such as another C(cpuManagerPolicy).
+  returned: success
+  type: bool
+  version_added: 0.25.0
 served_names:
   description: The names and addresses of the certificate that a control plane's API server shows; None on a worker, and where it shows none.
   returned: success

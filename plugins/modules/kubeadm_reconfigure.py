@@ -16,7 +16,8 @@ description:
     API server, the controller manager, the scheduler, the kubelet.
   - Also restarts a component that started before a change to a file that its flags name, such as an audit policy. An API server gets time to reload a file
     that it watches, such as an AuthenticationConfiguration.
-  - If a component does not start, or the API server answers its clients differently, all files are restored, the components run with them again, and the
+  - Deletes the checkpoints of the kubelet's CPU and memory managers if their settings change. Drain the node for that.
+  - If a component does not stay up, or the API server answers its clients differently, all files are restored, the components run with them again, and the
     module fails with the reason. The next run checks the result of an interrupted one.
   - Keeps etcd's bootstrap flags, such as C(--initial-cluster).
   - Does not update the documents that are stored in the cluster. M(quorum.kubeadm.kubeadm_upload) does that.
@@ -34,9 +35,16 @@ options:
     description:
       - V(present) makes the change.
       - V(kept) only keeps the files of O(files) as they are, until a run with V(present) has judged what is new. Use it before they are written.
+      - V(tried) makes the change, and keeps the old files until a run with V(concluded).
+      - V(concluded) drops the old files, or restores them if there is O(harm) or a component has not stayed up.
     type: str
-    choices: [present, kept]
+    choices: [present, kept, tried, concluded]
     default: present
+  harm:
+    description: With O(state=concluded), why the change has to be taken back; empty if nothing speaks against it.
+    type: str
+    default: ""
+    version_added: 0.25.0
   resumed:
     description:
       - With O(state=kept), whether the node has been out of service since an earlier run kept files on it. A rollback then uses those copies.
@@ -105,6 +113,11 @@ files:
   type: list
   elements: str
   sample: [/etc/kubernetes/manifests/kube-apiserver.yaml]
+unjudged:
+  description: Whether an interrupted run has left a change of the kubelet's files that is still to be judged.
+  returned: with O(state=kept)
+  type: bool
+  version_added: 0.25.0
 restored:
   description: Whether the node serves with its old settings again.
   returned: when a component did not come up, or kubeadm refuses the documents
@@ -135,7 +148,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     run_in,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Trial, component_of, kept_by
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, KUBELET_PATHS, Change, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
@@ -190,10 +203,17 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
                 back_off.clear(outdated, runner, root)
                 last_check.wait_until_spare(root)
             before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
-            started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change)
+            started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change, params.get("state") != "tried")
         if params.get("forget_answers"):
             comparison.forget(root)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))
+
+
+def conclude(harm: str, runner: Runner, root: Path = ROOT) -> None:
+    """End a trial. The way back may restart etcd or the API server, for which the kubelet needs another one."""
+    restarts = any(kept_files.differs(static_pods.manifest_of(one), root) for one in (static_pods.ETCD, static_pods.KUBE_APISERVER))
+    with kubelet_server.elsewhere(runner, root, when=bool(harm) and restarts):
+        Trial(runner, PATIENCE, root).conclude(harm)
 
 
 def differences(change: Change) -> list[dict[str, str]]:
@@ -210,7 +230,8 @@ def main() -> None:
         argument_spec={
             **ARGUMENTS,
             **NODE_ARGUMENTS,
-            "state": {"type": "str", "choices": ["present", "kept"], "default": "present"},
+            "state": {"type": "str", "choices": ["present", "kept", "tried", "concluded"], "default": "present"},
+            "harm": {"type": "str", "default": ""},
             "resumed": {"type": "bool", "default": True},
             "components": {"type": "list", "elements": "str", "choices": [*COMPONENTS, KUBELET], "default": []},
             "certificate": {"type": "bool", "default": False},
@@ -229,6 +250,11 @@ def main() -> None:
                 if not module.params["resumed"]:
                     kept_files.forget(ROOT)
                 kept_files.keep((path.lstrip("/") for path in module.params["files"]), ROOT)
+            module.exit_json(changed=False, started=[], files=[], unjudged=any(kept_files.differs(path, ROOT) for path in KUBELET_PATHS))
+        if module.params["state"] == "concluded":
+            if not module.check_mode:
+                with exclusively() as runner:
+                    conclude(module.params["harm"], runner)
             module.exit_json(changed=False, started=[], files=[])
         # Not module.tmpdir: with pipelining that warns of a missing ~/.ansible/tmp.
         with exclusively() as runner, TemporaryDirectory() as work:

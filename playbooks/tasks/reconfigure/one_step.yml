@@ -10,6 +10,12 @@
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: ../drift/files.yml
 
+    # The visits of the first step have registered their result under this name, and the next task may be skipped.
+    - name: Forget the files that were written
+      ansible.builtin.set_fact:
+        control_plane_files_written: {}
+      when: control_plane_files_written is defined
+
     - name: Detect drift in the control plane files
       ansible.builtin.import_tasks: ../drift/own_files.yml
 
@@ -19,6 +25,11 @@
         cluster: "{{ living.cluster }}"
       run_once: true
       register: changes
+
+    # Only kubeadm's own output tells which nodes these are.
+    - name: Plan the drains
+      ansible.builtin.include_tasks: drains.yml
+      when: changes.drained | length > 0
 
     - name: Check that no setting is removed that stored data or authentication needs
       quorum.kubeadm.cluster_preservation:
@@ -75,6 +86,8 @@
     work: ../reconfigure/work.yml
     etcd_work: ../reconfigure/etcd_host.yml
     visit_keeps_probes: true
+    visit_keeps_pods: "{{ inventory_hostname not in changes.drained }}"
+    tests_with_pod: "{{ __visit_pod_before.runs | default(false) or __visit_kept.unjudged | default(false) }}"
     change: "{{ changes.hosts[inventory_hostname] }}"
     components: "{{ change.components }}"
     files: "{{ node.files + encryption_files + own_files }}"

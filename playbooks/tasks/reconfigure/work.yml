@@ -19,6 +19,13 @@
     forget_answers: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
   register: __visit_kept
 
+# After a killed run, the node may have the harmful settings already.
+- name: Test the node before its kubelet changes
+  ansible.builtin.import_tasks: ../nodes/pod_before.yml
+  vars:
+    serving: "{{ visit.serving }}"
+  when: "'kubelet' in change.components and not __visit_kept.unjudged"
+
 - name: Write the kubeadm patches
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_patches
@@ -51,6 +58,7 @@
 
 - name: Apply the configuration to the node's components
   quorum.kubeadm.kubeadm_reconfigure:
+    state: "{{ tests_with_pod | ternary('tried', 'present') }}"
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ node.init_configuration }}"
     kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
@@ -66,6 +74,19 @@
     # Nothing restarts after this, so the return to service need not compare again.
     forget_answers: true
   register: __visit_reconfigured
+
+- name: Test the node with its kubelet's new settings
+  ansible.builtin.import_tasks: ../nodes/pod_after.yml
+  vars:
+    serving: "{{ visit.serving }}"
+  when: tests_with_pod
+
+- name: Keep the new settings, or take them back
+  quorum.kubeadm.kubeadm_reconfigure:
+    state: concluded
+    harm: "{{ __visit_pod_after.problem }}"
+  when: tests_with_pod
+  register: __visit_concluded
 
 # The last reconciler has emptied them, and the workers' visits can take hours.
 - name: Write the Endpoints of the Service kubernetes

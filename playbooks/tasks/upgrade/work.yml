@@ -1,4 +1,11 @@
 ---
+# A control plane shows the same by its static pods, which a new kubelet starts again.
+- name: Test the node before the upgrade
+  ansible.builtin.import_tasks: ../nodes/pod_before.yml
+  vars:
+    serving: "{{ visit.serving }}"
+  when: not node.control_plane or plan.containerd.version not in ['', found.node.containerd.version]
+
 - name: Run kubeadm upgrade
   quorum.kubeadm.kubeadm_upgrade:
     mode: "{{ plan.upgrade.nodes[inventory_hostname].mode }}"
@@ -23,3 +30,16 @@
   vars:
     version_change: true
     kubernetes_prepared: true
+
+- name: Test the upgraded node
+  ansible.builtin.import_tasks: ../nodes/pod_after.yml
+  vars:
+    serving: "{{ visit.serving }}"
+    patience: 300
+  when: __visit_pod_before.runs | default(false)
+
+- name: Check that the node starts pods
+  ansible.builtin.assert:
+    that: not __visit_pod_after.problem | default('')
+    fail_msg: "{{ __visit_pod_after.problem | default('') }}. See `journalctl -u kubelet -u containerd` there."
+    quiet: true

@@ -5,18 +5,23 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 PROPERTIES = "Id,LoadState,ActiveState,UnitFileState,NeedDaemonReload,ReloadResult,StateChangeTimestampMonotonic,MainPID"
 # What the kernel writes behind the program of a process whose file has been replaced (proc_pid_exe(5)).
 REPLACED = " (deleted)"
 # System updates replace the programs of these units (HAProxy, keepalived, Python) on all hosts at once. That is no interrupted run, and `reboot` restarts them.
 UPDATED_WITH_THE_SYSTEM = ("haproxy.service", "keepalived.service", "quorum-")
+# Seconds for which a daemon has to keep its process after a change. systemd reports success before most have read their files or bound their ports.
+STEADY = 2.0
+PAUSE = 0.25
 
 
 class Units(NamedTuple):
@@ -121,6 +126,50 @@ def take_in(run: Runner, looked: Units, reload: Sequence[str], restart: Sequence
     for verb, units in there.items():
         if units:
             _systemctl(run, verb, *units)
+
+
+def _shown(run: Runner, units: Sequence[str]) -> list[dict[str, str]]:
+    return unit_properties(run(["systemctl", "show", f"--property={PROPERTIES}", *units]).stdout) if units else []
+
+
+def running(run: Runner, units: Sequence[str]) -> list[str]:
+    """Return those of the units that have been active for a while. One that keeps exiting, as a kubelet does before its node joins, is active for moments."""
+    since = (time.monotonic() - STEADY) * 1e6
+    return [one["Id"] for one in _shown(run, units) if one.get("ActiveState") == "active" and int(one.get("StateChangeTimestampMonotonic") or 0) < since]
+
+
+def check_steady(run: Runner, units: Sequence[str], sleep: Callable[[float], None] = time.sleep) -> None:
+    """Watch units for STEADY seconds, and raise ValueError if one stops or gets another process. Timers and the like need only be active."""
+    first: dict[str, str] = {}
+    for _attempt in attempts(Deadline(STEADY), PAUSE, sleep):
+        for unit in _shown(run, units):
+            name, process = unit["Id"], unit.get("MainPID", "0")
+            if unit.get("ActiveState") not in ("active", "reloading") or first.setdefault(name, process) != process:
+                raise ValueError(f"{name} does not stay up (`journalctl -u {name}` tells more)")
+        if set(first.values()) <= {"0"}:
+            return
+
+
+def take_in_or_back(run: Runner, looked: Units, reload: Sequence[str], restart: Sequence[str], put_back: Callable[[], None]) -> None:
+    """As `take_in`; if that fails, or a unit that ran does not stay up, call `put_back`, let the units run with the old files, and raise ValueError."""
+    serving = running(run, [*reload, *restart])
+    try:
+        take_in(run, looked, reload, restart)
+        check_steady(run, serving)
+    except ValueError as error:
+        if not serving:
+            raise
+        put_back()
+        # A unit that has failed refuses both a reload and, after some attempts, a start.
+        with contextlib.suppress(ValueError):
+            take_in(run, looked, reload, restart)
+        run(["systemctl", "reset-failed", *serving])
+        try:
+            _systemctl(run, "start", *serving)
+            check_steady(run, serving)
+        except ValueError as again:
+            raise ValueError(f"{error}\nThe files are as they were before this run, but {again}") from None
+        raise ValueError(f"{error}\nThe files are as they were before this run, and {', '.join(serving)} runs with them.") from None
 
 
 def enable(run: Runner, units: Sequence[str], disabled: Sequence[str], written: bool) -> None:

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial, served_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     Described,
     Difference,
@@ -41,6 +42,7 @@ class Answer(TypedDict):
     kubeadm: str | None
     problem: str | None
     files: list[Difference]
+    needs_drain: bool
     served_names: list[str] | None
     shared: Shared | None
 
@@ -64,10 +66,12 @@ def look(
     others: Sequence[Mapping[str, str]] = (),
 ) -> Answer:
     """Compare the node below `root` with what is described; `others` are files beside kubeadm's, each with path and content."""
-    answer = Answer(kubeadm=None, problem=None, files=[], served_names=names(root) if node.control_plane else None, shared=None)
+    answer = Answer(kubeadm=None, problem=None, files=[], needs_drain=False, served_names=names(root) if node.control_plane else None, shared=None)
     try:
         version = answer["kubeadm"] = own_version(runner)
-        answer["files"] = compare({**render(node, version, work, run_in), **{file["path"].lstrip("/"): file["content"] for file in others}}, root)
+        rendered = render(node, version, work, run_in)
+        answer["needs_drain"] = checkpoints.needs_drain(checkpoints.read(root), checkpoints.Settings.of(rendered.get))
+        answer["files"] = compare({**rendered, **{file["path"].lstrip("/"): file["content"] for file in others}}, root)
         answer["shared"] = render_shared(node, version, work, run_in) if shared else None
     except KubeadmError as error:
         answer["problem"] = str(error)

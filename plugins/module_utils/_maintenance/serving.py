@@ -28,7 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, start_limit, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, just_started, start_limit, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
@@ -47,6 +47,8 @@ def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str
     unhealthy = [reason for component in components if (reason := why_unhealthy(component, ROOT))]
     if unhealthy:
         return unhealthy
+    if young := just_started(ROOT):
+        return [f"{component} has only just started" for component in young]
     shown = run(["systemctl", "show", "--property=MainPID,ExecMainStartTimestamp", "kubelet.service"], extra_environment={"TZ": "UTC"})
     unit = next(iter(unit_properties(shown.stdout)), {})
     if unit.get("MainPID", "0") == "0":

@@ -8,14 +8,14 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Iterable, NamedTuple, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints, issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
@@ -23,16 +23,19 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, Check, NotUp
 
 KUBELET = "kubelet"
+KUBELET_PATHS = (*KUBELET_FILES.values(), DROP_IN)
 API_SERVER_CERTIFICATE = (f"{PKI}/apiserver.crt", f"{PKI}/apiserver.key")
 BACK = "The old settings are back on this node, and it serves with them."
 # Seconds that an API server has to read a file anew which it reads while it runs; one that has not done it by then is started anew. Of an issuer of tokens it
 # asks whether it answers, at once and every ten seconds (updateAuthenticationConfig in pkg/kubeapiserver/authenticator/config.go of k8s.io/kubernetes).
 RELOAD = 25.0
+# Seconds after which a kubelet has reported the pressure that new thresholds cause: it compares them every ten (evictionMonitoringPeriod in pkg/kubelet).
+EVICTS = 15.0
 
 
 def component_of(path: str) -> str:
     """Return the component that reads a file of kubeadm's."""
-    return KUBELET if path.lstrip("/") in (*KUBELET_FILES.values(), DROP_IN) else Path(path).stem
+    return KUBELET if path.lstrip("/") in KUBELET_PATHS else Path(path).stem
 
 
 class Change(NamedTuple):
@@ -56,6 +59,11 @@ def kept_by(change: Change, others: Iterable[str], root: Path = Path("/")) -> li
     return [*(file["path"].lstrip("/") for file in change.files), *certificate, *(path.lstrip("/") for path in others)]
 
 
+def _thresholds(settings: checkpoints.Settings) -> list[object]:
+    fields = [(entry.path, entry.value) for entry in yaml_reader.scalars(settings.configuration) if "".join(entry.path).startswith("eviction")]
+    return [*fields, settings.flag("eviction-hard"), settings.flag("eviction-soft")]
+
+
 class Trial:
     """A change on one node, until it is judged."""
 
@@ -63,21 +71,39 @@ class Trial:
         """`timeout`: the seconds for each component. `before` is called before any of them is touched, `after` when the static pods or a new kubelet are up."""
         self.runner, self.timeout, self.root, self.before, self.after = runner, timeout, root, before, after
 
-    def run(self, change: Change) -> list[str]:
-        """Make the change, one component after the other, and return those that were started anew. Raise Failed when the old settings are back."""
+    def run(self, change: Change, is_final: bool = True) -> list[str]:
+        """Make the change, one component after the other, and return those that were started anew. Raise Failed when the old settings are back.
+
+        Unless it `is_final`, the old files stay for `conclude`.
+        """
         try:
             started = self._make(change)
         except (KubeadmError, NotUp) as error:
-            try:
-                if static_pods.ETCD in change.components:
-                    last_check.wait_until_spare(self.root)
-            except Refused as needed:
-                raise Failed(f"{error}\nThe old settings are not back: {needed}", restored=False) from None
-            trouble = self._put_back()
-            came_of_it = f"The old settings are back in its files, but it does not come up with them either: {trouble}" if trouble else BACK
-            raise Failed(f"{error}\n{came_of_it}", restored=not trouble) from None
-        kept_files.forget(self.root)
+            raise self._taken_back(str(error), static_pods.ETCD in change.components) from None
+        if is_final:
+            kept_files.forget(self.root)
         return started
+
+    def conclude(self, harm: str) -> None:
+        """Keep the change, unless the cluster has shown `harm` or a component has not stayed up. Raise Failed when the old settings are back."""
+        try:
+            if harm:
+                raise NotUp(harm)
+            kubelet.wait_up(self.timeout, self.runner, self.root)
+            static_pods.wait_steady(self.timeout, self.root)
+        except NotUp as error:
+            raise self._taken_back(str(error), kept_files.differs(static_pods.manifest_of(static_pods.ETCD), self.root)) from None
+        kept_files.forget(self.root)
+
+    def _taken_back(self, why: str, restarts_etcd: bool) -> Failed:
+        try:
+            if restarts_etcd:
+                last_check.wait_until_spare(self.root)
+        except Refused as needed:
+            return Failed(f"{why}\nThe old settings are not back: {needed}", restored=False)
+        trouble = self._put_back()
+        came_of_it = f"The old settings are back in its files, but it does not come up with them either: {trouble}" if trouble else BACK
+        return Failed(f"{why}\n{came_of_it}", restored=not trouble)
 
     def _make(self, change: Change) -> list[str]:
         started = []
@@ -101,14 +127,20 @@ class Trial:
             static_pods.wait_served(component, self.timeout, self.root)
         self.after()
         files = [file for file in change.files if component_of(file["path"]) == KUBELET]
+        # After a killed run, the kubelet may have read either.
+        earlier = [checkpoints.read(self.root), checkpoints.Settings.of(lambda path: kept_files.text_before(path, self.root))]
         self._write(files)
-        if files:
+        changed = [*(file["path"].lstrip("/") for file in files), *(path for path in KUBELET_PATHS if kept_files.differs(path, self.root))]
+        if changed:
             kubelet_serving.keep_serving(self.root)
-            self._restart_kubelet([file["path"].lstrip("/") for file in files])
+            self._restart_kubelet(changed, earlier)
             started.append(KUBELET)
         kubelet.wait_up(self.timeout, self.runner, self.root)
+        if _thresholds(earlier[-1]) != _thresholds(checkpoints.read(self.root)):
+            kubelet.wait_up(self.timeout, self.runner, self.root, steady=EVICTS)
         kubelet_serving.wait_signed(self.timeout, self.root)
-        if files:
+        static_pods.wait_steady(self.timeout, self.root)
+        if changed:
             self.after()
         return started
 
@@ -136,19 +168,21 @@ class Trial:
             else:
                 path.unlink(missing_ok=True)
 
-    def _restart_kubelet(self, changed: Sequence[str]) -> None:
+    def _restart_kubelet(self, changed: Sequence[str], earlier: Sequence[checkpoints.Settings]) -> None:
         if DROP_IN in changed and (done := self.runner(["systemctl", "daemon-reload"])).rc != 0:
             raise NotUp(f"systemd does not read the kubelet's drop-in: {done.stderr.strip()}")
-        kubelet.restart(self.runner)
+        now = checkpoints.read(self.root)
+        kubelet.restart_without(sorted({name for old in earlier for name in checkpoints.outdated(old, now)}), self.runner, self.root)
 
     def _put_back(self) -> str:
         """Give the node its old settings back, and return why it does not come up with them; nothing where it does."""
         before = {component: static_pods.pids(component, self.root) for component in COMPONENTS}
+        tried = checkpoints.read(self.root)
         back = kept_files.put_back(self.root)
         changed = {component_of(path) for path in back}
         try:
             if KUBELET in changed:
-                self._restart_kubelet(back)
+                self._restart_kubelet(back, [tried])
             for component in (one for one in COMPONENTS if static_pods.has(one, self.root)):
                 if component in changed:
                     static_pods.wait_up(component, before[component], self.timeout, self.root)
@@ -160,6 +194,7 @@ class Trial:
                     static_pods.wait_up(component, [], self.timeout, self.root)
             if KUBELET in changed:
                 kubelet.wait_up(self.timeout, self.runner, self.root)
+            static_pods.wait_steady(self.timeout, self.root)
         except NotUp as error:
             return str(error)
         kept_files.forget(self.root)

@@ -45,6 +45,8 @@ _LOG_LINE = re.compile(r"^\S+ (?:stdout|stderr) [FP] (.*)$")
 _ERROR = re.compile(r"^(?:[EF]\d{4} .*<\n(?:\t.*\n)+ >$|(?:[EF]\d{4} |Error:|error:|panic:|\{\"level\":\"(?:error|fatal)).*$)", re.MULTILINE)
 PAUSE = 0.2
 ENDED_TOO_OFTEN = 3
+# Seconds for which a new process has to run. Daemons answer their health checks before they have started all their parts.
+STEADY = 5.0
 # Seconds that a component may need from its start until it is ready, on a slow machine.
 STARTING = 120
 # Seconds that the kubelet gives a component by default: to stop, and to start. With the 20 in which it notices a manifest, they make up a restart.
@@ -303,6 +305,25 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
         if reason is None:
             return
     raise (StillStarting if has_begun else NotUp)(f"{component} is not up after {limit:g} seconds: {reason}. Last log lines: {last_words(component, root)}")
+
+
+def just_started(root: Path) -> list[str]:
+    """Return the components whose process has not run for STEADY seconds yet."""
+    return [one for one in COMPONENTS if has(one, root) and any(0 <= time.time() - process.started < STEADY for process in processes(one, root))]
+
+
+def wait_steady(timeout: float, root: Path, sleep: Callable[[float], None] = time.sleep) -> None:
+    """Wait until all components are well in processes that have stayed up; raise NotUp. They share one wait, so most of it has passed already."""
+    components = [one for one in COMPONENTS if has(one, root)]
+    for _attempt in range(ENDED_TOO_OFTEN):
+        for component in components:
+            wait_up(component, [], timeout, root)
+        running = {component: pids(component, root) for component in components}
+        wait_until(lambda: not just_started(root), Deadline(STEADY), PAUSE, sleep)
+        ended = [one for one in components if not running[one] or running[one] != pids(one, root) or why_unhealthy(one, root)]
+        if not ended:
+            return
+    raise NotUp(f"{ended[0]} starts, but does not stay up. Last log lines: {last_words(ended[0], root)}")
 
 
 def start_anew(component: str, timeout: float, root: Path = Path("/")) -> None:

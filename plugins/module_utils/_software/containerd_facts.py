@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import is_unedited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN
@@ -39,6 +40,8 @@ class Facts(TypedDict):
     """How many pods and containers run."""
     root: str | None
     """The root directory that the running containerd uses, as the configuration spells it if it names that directory."""
+    on_trial: bool
+    """Whether an interrupted run has left a change that is still to be judged."""
 
 
 def redacted(text: str) -> str:
@@ -69,4 +72,5 @@ def read_configuration(runner: Runner, root: Path) -> Facts:
         defaults=defaults.stdout if defaults and defaults.rc == 0 else "",
         shims=sum(name.startswith("containerd-shim") for name in processes.values()),
         root=next((path for path in named if os.path.realpath(path) == used[0]), used[0]) if len(used) == 1 else None,
+        on_trial=kept_files.is_keeping(root, kept_files.CONTAINERD),
     )

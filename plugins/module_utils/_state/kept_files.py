@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from pathlib import Path
 from typing import Iterable
@@ -12,19 +13,22 @@ from typing import Iterable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 
 BEFORE = f"{KUBERNETES}/quorum.kubeadm/before"
+# Apart from the others, since another playbook judges them.
+CONTAINERD = f"{KUBERNETES}/quorum.kubeadm/containerd-before"
 # Stands for a file that there was not.
 ABSENT = ".absent"
 
 
-def keep(paths: Iterable[str], root: Path) -> None:
+def keep(paths: Iterable[str], root: Path, store: str = BEFORE) -> None:
     """Keep these files, paths relative to the root directory, as they are now.
 
     What an earlier run has kept, and not judged, stays: it is older, and known to have worked.
     """
     for path in paths:
-        source, kept = root / path, root / BEFORE / path
+        source, kept = root / path, root / store / path
         absent = kept.with_name(kept.name + ABSENT)
         if kept.exists() or absent.exists():
             continue
@@ -43,14 +47,25 @@ def _directory(path: Path, root: Path) -> None:
         path.mkdir(mode=0o700)
 
 
-def is_keeping(root: Path) -> bool:
+def is_keeping(root: Path, store: str = BEFORE) -> bool:
     """Tell whether there is a trial that has not been judged."""
-    return (root / BEFORE).is_dir()
+    return os.path.isdir(root / store)
 
 
-def put_back(root: Path) -> list[str]:
+def text_before(path: str, root: Path) -> str:
+    """Return what a file had before the trial."""
+    kept = root / BEFORE / path
+    return "" if kept.with_name(kept.name + ABSENT).exists() else text_of(kept if kept.exists() else root / path)
+
+
+def differs(path: str, root: Path) -> bool:
+    """Tell whether the trial has changed a file."""
+    return text_before(path, root) != text_of(root / path)
+
+
+def put_back(root: Path, store: str = BEFORE) -> list[str]:
     """Write all that was kept and has changed since over what is there; return the paths."""
-    before = root / BEFORE
+    before = root / store
     changed = []
     for kept in sorted(path for path in before.rglob("*") if path.is_file() and not atomic.is_temporary(path)) if before.is_dir() else []:
         path = str(kept.relative_to(before))
@@ -70,6 +85,6 @@ def write(target: Path, content: bytes, mode: int, owner: tuple[int, int] = (0, 
     atomic.write(target, content, mode, owner)
 
 
-def forget(root: Path) -> None:
+def forget(root: Path, store: str = BEFORE) -> None:
     """Forget what was kept: what is new works, or what was old is back."""
-    shutil.rmtree(root / BEFORE, ignore_errors=True)
+    shutil.rmtree(root / store, ignore_errors=True)

@@ -202,11 +202,17 @@ class Request:
     """Every group of the inventory, for inputs that name some."""
     postpones_downloads: bool = False
     """Whether the run may still be refused without a download."""
+    drained: frozenset[str] | None = None
+    """The only hosts to drain, for a procedure that learns them after a first plan."""
 
     def before_download(self) -> None:
         """Call this before every download of a plan. Raises Postponed."""
         if self.postpones_downloads:
             raise Postponed
+
+    def keeps_pods(self, host: str) -> bool:
+        """Whether a run that drains only some hosts spares this one."""
+        return self.drained is not None and host not in self.drained
 
     @property
     def hosts(self) -> list[str]:

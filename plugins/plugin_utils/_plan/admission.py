@@ -27,7 +27,7 @@ def questions(plan: Mapping[str, Any], hosts: Collection[str], objects: Sequence
     """The arguments of the module admission_info, for a run that visits these hosts, and writes these objects from a control plane."""
     visits = [plan["visits"][host] for host in hosts if plan["visits"][host]["enters"]]
     return {
-        "nodes": [visit["name"] for visit in visits],
+        "nodes": [visit["name"] for visit in visits if not visit.get("keeps_pods")],
         # A node that is removed loses its pods with or without a drain.
         "drain": plan["drains"] or bool(plan["leaving"]),
         "joining": [] if hosts else [plan["nodes"][host]["name"] for host in plan["joining"] if host in plan["nodes"]],

@@ -162,6 +162,8 @@ class PlannedVisit(TypedDict):
     later: list[str]
     enters: bool
     returns: bool
+    keeps_pods: NotRequired[bool]
+    """It is not drained, although other nodes are."""
     forwarders: NotRequired[list[str]]
     """The proxies that forward no ports to it meanwhile."""
     balancer: NotRequired[dict[str, Any]]

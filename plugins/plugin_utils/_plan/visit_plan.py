@@ -36,6 +36,8 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         enters=not host.etcd_only and (not leaves or is_in_service(host, situation)),
         returns=not host.etcd_only and not leaves,
     )
+    if situation.request.keeps_pods(host.host):
+        visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
     if turned_away and ready and situation.inputs.balancer_asks_reporters and runs_reporter(host):

@@ -23,7 +23,8 @@ def _visited(situation: Situation, todo: Collection[str]) -> list[Host]:
 
 
 def _in_service(situation: Situation, visited: list[Host]) -> list[Host]:
-    return [host for host in visited if not host.etcd_only and (host not in situation.leaving or is_in_service(host, situation))]
+    emptied = [host for host in visited if not host.etcd_only and not situation.request.keeps_pods(host.host)]
+    return [host for host in emptied if host not in situation.leaving or is_in_service(host, situation)]
 
 
 def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[Problem]:

@@ -6,10 +6,19 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+    DISCARD_SETTINGS,
+    DRAIN_WORDS,
+    IGNORE_ADMISSION,
+    STOP_WORDS,
+    TAKEOVER,
+    WALKS,
+    Procedure,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import token_issuers
 
 RECONFIGURE = Procedure(
@@ -17,13 +26,16 @@ RECONFIGURE = Procedure(
     playbook="quorum.kubeadm.reconfigure",
     aspects=WALKS | {"building", "encrypting", "new settings", "requests"},
     walks=True,
+    drains=True,
+    needs_drain=lambda situation: bool(situation.request.drained),
     stops_proxy=False,
-    words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
+    words=(TAKEOVER, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
     switches=(IGNORE_CHANGED_ANSWERS,),
     writes=("/etc", "/var/lib"),
     checks_after=((check_version, checks.check_etcd_tag),),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     needs_containerd=lambda _situation, visited: visited,
     losses=checks.losses,
+    summary=summary,
     planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation) or timings.needs_another_step(situation)}},
 )

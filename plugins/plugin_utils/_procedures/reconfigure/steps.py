@@ -85,6 +85,11 @@ def reconfiguration(drift: Drift, plan: Mapping[str, Any]) -> Reconfiguration:
     )
 
 
+def drained(made: Reconfiguration, plan: Mapping[str, Any], files: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """The nodes whose kubelet gets settings that running pods cannot follow. `files`: what kubeadm_files has returned, by host."""
+    return [host for host in plan["nodes"] if "kubelet" in made["hosts"][host]["components"] and files.get(host, {}).get("needs_drain")]
+
+
 def obstacles(drift: Drift) -> list[str]:
     """What has to be done before the settings of a cluster can be changed: while versions are mixed, its documents are the upgrade's."""
     mixed = [one for one in drift.differences if one.procedure == "upgrade" and one.subject != "containerd"]

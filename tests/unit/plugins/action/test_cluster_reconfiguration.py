@@ -18,16 +18,27 @@ from .conftest import run_action
 PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1"}
 
 
-def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
+def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch, needs_drain: bool = False) -> dict[str, Any]:
     monkeypatch.setattr(drift_action, "compared", lambda arguments, task_vars: drift)
-    result: dict[str, Any] = run_action(cluster_reconfiguration, {"plan": PLAN}, {"hostvars": {"cp1": {}, "w1": {}}})
+    hostvars = {"cp1": {}, "w1": {"kubeadm_files": {"files": [], "needs_drain": needs_drain}}}
+    result: dict[str, Any] = run_action(cluster_reconfiguration, {"plan": PLAN}, {"hostvars": hostvars})
     return result
 
 
 def test_differences_are_printed_and_become_work(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
     result = determine(Drift([Difference("kubelet maxPods", "w1", "110", "50", "reconfigure")], {}), monkeypatch)
     assert (result["changed"], result["todo"], result["hosts"]["w1"]["components"]) == (False, ["w1"], ["kubelet"])
-    assert printed == ["`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:", "  w1  change kubelet maxPods from 110 to 50"]
+    assert result["drained"] == []
+    assert printed == [
+        "`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:",
+        "  w1  change kubelet maxPods from 110 to 50",
+        "Each node whose kubelet changes starts a test pod, before and after.",
+    ]
+
+
+def test_a_new_policy_needs_a_drain(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
+    result = determine(Drift([Difference("kubelet cpuManagerPolicy", "w1", "", "static", "reconfigure")], {}), monkeypatch, needs_drain=True)
+    assert result["drained"] == ["w1"] and printed[2].startswith("w1: running pods cannot follow the kubelet's new settings")
 
 
 def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:

@@ -20,7 +20,7 @@ def containerd(argv: Sequence[str], stdin: str | None = None) -> Result:
 
 
 def test_a_machine_without_containerd(tmp_path: Path) -> None:
-    assert read_configuration(containerd, tmp_path) == {"text": None, "unedited": None, "defaults": "", "shims": 0, "root": None}
+    assert read_configuration(containerd, tmp_path) == {"text": None, "unedited": None, "defaults": "", "shims": 0, "root": None, "on_trial": False}
 
 
 def test_the_root_in_use_is_spelled_as_the_file_spells_it(tmp_path: Path) -> None:
@@ -32,7 +32,8 @@ def test_the_root_in_use_is_spelled_as_the_file_spells_it(tmp_path: Path) -> Non
     (tmp_path / "etc/containerd").mkdir(parents=True)
     text = f'root = "{tmp_path}/link"\n'
     (tmp_path / "etc/containerd/config.toml").write_text(text)
-    assert read_configuration(containerd, tmp_path) == {"text": text, "unedited": None, "defaults": "version = 3\n", "shims": 2, "root": f"{tmp_path}/link"}
+    wanted = {"text": text, "unedited": None, "defaults": "version = 3\n", "shims": 2, "root": f"{tmp_path}/link", "on_trial": False}
+    assert read_configuration(containerd, tmp_path) == wanted
 
 
 @pytest.mark.parametrize(

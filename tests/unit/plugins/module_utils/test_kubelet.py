@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import http.server
 import threading
+import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -43,13 +44,34 @@ kubelet.service: Main process exited, code=exited, status=1/FAILURE
 """
 
 
+def systemd(*states: tuple[int, int, float]):
+    """Shows a process, the count of restarts and an age for each question; the last ones for good."""
+    left = list(states)
+
+    def runner(argv: Sequence[str], stdin: str | None = None) -> Result:
+        if argv[0] == "journalctl":
+            return Result(0, JOURNAL, "")
+        process, restarts, age = left.pop(0) if len(left) > 1 else left[0]
+        return Result(0, f"MainPID={process}\nNRestarts={restarts}\nExecMainStartTimestampMonotonic={int((time.monotonic() - age) * 1e6)}\n", "")
+
+    return runner
+
+
+def test_a_kubelet_that_answers_and_then_exits_is_not_up(tmp_path: Path, healthz: int) -> None:
+    (tmp_path / "var/lib/kubelet").mkdir(parents=True)
+    (tmp_path / CONFIGURATION).write_text(f"healthzPort: {healthz}\n")
+    crashes = [state for restarts in range(3) for state in ((70 + restarts, restarts, 0.5), (0, restarts, 1))]
+    with pytest.raises(NotUp, match=r'^the kubelet keeps exiting\. Last log lines: E1128 .*"command failed"'):
+        kubelet.wait_up(300, systemd(*crashes), tmp_path, sleep=lambda _seconds: None)
+    pauses: list[float] = []
+    kubelet.wait_up(300, systemd(*crashes[:3], (71, 1, 4), (71, 1, 5)), tmp_path, sleep=pauses.append)
+    assert len(pauses) == 4
+
+
 def test_waiting_for_the_kubelet(tmp_path: Path, healthz: int) -> None:
     (tmp_path / "var/lib/kubelet").mkdir(parents=True)
     (tmp_path / CONFIGURATION).write_text(f"healthzBindAddress: 127.0.0.1\nhealthzPort: {healthz}\n")
-
-    def runner(argv: Sequence[str], stdin: str | None = None) -> Result:
-        return Result(0, JOURNAL, "")
-
+    runner = systemd((70, 0, 60))
     kubelet.wait_up(0, runner, tmp_path)
     (tmp_path / CONFIGURATION).write_text("healthzPort: 1\n")
     with pytest.raises(NotUp, match=r'the kubelet is not up after 0 seconds: its /healthz does not answer: .* Last log lines: E1128 .*"command failed"'):

@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 MANIFESTS = "etc/kubernetes/manifests"
 API_SERVER, SCHEDULER = f"{MANIFESTS}/kube-apiserver.yaml", f"{MANIFESTS}/kube-scheduler.yaml"
 CONFIGURATION = "var/lib/kubelet/config.yaml"
+CHECKPOINT, STATIC = "var/lib/kubelet/cpu_manager_state", "cpuManagerPolicy: static\n"
 POLICY = "etc/kubernetes/audit/policy.yaml"
 DOCUMENTS = [{"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration"}]
 
@@ -36,12 +37,14 @@ class Node:
         for component in ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"):
             self.write(f"{MANIFESTS}/{component}.yaml", f"old {component}", 0o600)
         self.write(CONFIGURATION, "old kubelet", 0o644)
+        self.write(CHECKPOINT, "none")
         for path in reconfiguration.API_SERVER_CERTIFICATE:
             self.write(path, "old certificate", 0o600)
         monkeypatch.setattr(static_pods, "processes", lambda component, root: [static_pods.Process(7, 0.0, [component])])
         monkeypatch.setattr(static_pods, "outdated", lambda root, components, patience=0.0: [one for one in self.old if one in components])
         monkeypatch.setattr(static_pods, "why_not_served", lambda component, root: None)
         monkeypatch.setattr(static_pods, "wait_up", self.wait_up)
+        monkeypatch.setattr(static_pods, "wait_steady", self.wait_steady)
         monkeypatch.setattr(static_pods, "start_anew", self.start_anew)
         monkeypatch.setattr(kubelet, "wait_up", self.wait_kubelet)
         monkeypatch.setattr(reconfiguration.issuing, "issue", self.issue)
@@ -68,8 +71,17 @@ class Node:
         self.done.append(f"{component} starts anew")
         self.judge(component, f"{MANIFESTS}/{component}.yaml")
 
-    def wait_kubelet(self, timeout: float, runner: object, root: Path) -> None:
-        self.done.append("kubelet is well")
+    def wait_steady(self, timeout: float, root: Path) -> None:
+        if self.text(SCHEDULER) == "fails late":
+            raise NotUp("kube-scheduler starts, but does not stay up")
+
+    def wait_kubelet(self, timeout: float, runner: object, root: Path, steady: float = 0) -> None:
+        """Like the real one, it refuses a checkpoint of another policy, and writes one if there is none."""
+        self.done.append(f"kubelet is well for {steady:g} s" if steady else "kubelet is well")
+        policy = "static" if "static" in self.text(CONFIGURATION) else "none"
+        if (self.root / CHECKPOINT).exists() and self.text(CHECKPOINT) != policy:
+            raise NotUp("the kubelet keeps exiting")
+        self.write(CHECKPOINT, policy)
         self.judge("kubelet", CONFIGURATION)
 
     def __call__(self, argv: Sequence[str], stdin: str | None = None) -> Result:
@@ -83,12 +95,12 @@ class Node:
         self.done.append(f"kubeadm init phase certs {names[0]}")
         return {self.root / path: "new certificate" for path in reconfiguration.API_SERVER_CERTIFICATE}
 
-    def change(self, files: Mapping[str, str], certificate: bool = False, others: Sequence[str] = (), timeout: float = 5) -> list[str]:
+    def change(self, files: Mapping[str, str], certificate: bool = False, others: Sequence[str] = (), timeout: float = 5, is_final: bool = True) -> list[str]:
         change = Change(
             [Difference(path=f"/{path}", there=self.text(path), wanted=text) for path, text in files.items()], DOCUMENTS if certificate else []
         )
         kept_files.keep(kept_by(change, others), self.root)
-        return Trial(self, timeout, self.root).run(change)
+        return Trial(self, timeout, self.root).run(change, is_final)
 
 
 @pytest.fixture(name="node")
@@ -163,6 +175,49 @@ def test_a_kubelet_that_does_not_come_up(node: Node) -> None:
         node.change({CONFIGURATION: "bad"})
     assert node.text(CONFIGURATION) == "old kubelet"
     assert node.done[-3:] == ["kubelet is well", "systemctl restart kubelet.service", "kubelet is well"]
+
+
+def test_a_cpu_policy_gets_a_new_checkpoint_both_ways(node: Node) -> None:
+    node.change({CONFIGURATION: STATIC})
+    assert node.text(CHECKPOINT) == "static"
+    assert node.done[-3:] == ["systemctl stop kubelet.service", "systemctl restart kubelet.service", "kubelet is well"]
+    node.change({CONFIGURATION: "maxPods: 50\n"})
+    assert node.text(CHECKPOINT) == "none"
+
+
+def test_other_settings_leave_the_checkpoint(node: Node) -> None:
+    node.change({CONFIGURATION: STATIC})
+    node.done.clear()
+    node.change({CONFIGURATION: f"{STATIC}maxPods: 50\n"})
+    assert "systemctl stop kubelet.service" not in node.done
+
+
+def test_a_run_that_was_killed_before_it_restarted_the_kubelet(node: Node) -> None:
+    kept_files.keep([CONFIGURATION], node.root)
+    node.write(CONFIGURATION, STATIC)
+    assert node.change({}) == ["kubelet"]
+    assert node.text(CHECKPOINT) == "static"
+
+
+def test_the_old_files_stay_until_the_cluster_has_shown_no_harm(node: Node) -> None:
+    node.change({CONFIGURATION: STATIC}, is_final=False)
+    with pytest.raises(Failed, match="^cp1 starts no pods\nThe old settings are back on this node"):
+        Trial(node, 5, node.root).conclude("cp1 starts no pods")
+    assert (node.text(CONFIGURATION), node.text(CHECKPOINT)) == ("old kubelet", "none")
+    node.change({CONFIGURATION: STATIC}, is_final=False)
+    Trial(node, 5, node.root).conclude("")
+    assert node.text(CONFIGURATION) == STATIC and not kept_files.is_keeping(node.root)
+
+
+def test_a_component_that_does_not_stay_up_gets_its_manifest_back(node: Node) -> None:
+    with pytest.raises(Failed, match="does not stay up\nThe old settings are back on this node"):
+        node.change({SCHEDULER: "fails late"})
+    assert node.text(SCHEDULER) == "old kube-scheduler"
+
+
+def test_new_thresholds_get_time_to_cause_pressure(node: Node) -> None:
+    node.change({CONFIGURATION: "evictionHard:\n  memory.available: 99%\n"})
+    assert node.done[-1] == "kubelet is well for 15 s"
 
 
 def test_a_kubelet_that_gets_no_certificate_of_the_cluster(node: Node) -> None:

@@ -135,7 +135,9 @@ def test_a_reload_that_fails(run_module: RunModule, tmp_path: Path, monkeypatch:
     failed = run_module("config_files", files=[{"path": str(tmp_path / "f"), "content": "new"}], reload_units=["haproxy.service"])
     assert failed["msg"] == (
         "`systemctl try-reload-or-restart haproxy.service` failed: Job for haproxy.service failed. (`journalctl -u haproxy.service` tells more)"
+        "\nThe files are as they were before this run, and haproxy.service runs with them."
     )
+    assert not (tmp_path / "f").exists()
 
 
 def test_what_is_as_it_should_be_is_not_reloaded(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

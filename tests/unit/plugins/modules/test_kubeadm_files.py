@@ -55,6 +55,7 @@ def test_what_differs(tmp_path: Path, tmp_path_factory: pytest.TempPathFactory, 
     assert answer == {
         "kubeadm": "1.37.2",
         "problem": None,
+        "needs_drain": False,
         "files": [{"path": f"/{MANIFEST}", "there": "old\n", "wanted": "new\n"}],
         # No API server answers here.
         "served_names": None,

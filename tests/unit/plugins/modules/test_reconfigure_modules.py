@@ -233,7 +233,7 @@ def test_the_kubelet_does_not_wait_for_an_etcd_that_is_started_anew(
     monkeypatch.setattr(static_pods, "outdated", lambda root: outdated)
     during: list[bool] = []
 
-    def run_trial(_trial: Any, _change: Change) -> list[str]:
+    def run_trial(_trial: Any, _change: Change, _is_final: bool) -> list[str]:
         during.extend(elsewhere)
         return ["kube-apiserver"]
 
@@ -247,7 +247,7 @@ def test_the_kubelet_does_not_wait_for_an_etcd_that_is_started_anew(
 def test_the_raft_log_is_prepared_before_a_member_gets_etcd_3_7(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, tag: str, prepared: bool) -> None:
     steps: list[str] = []
     monkeypatch.setattr(kubeadm_reconfigure.raft_log, "prepare_for_3_7", lambda _root: steps.append("prepared"))
-    monkeypatch.setattr(Trial, "run", lambda _trial, _change: steps.append("written"))
+    monkeypatch.setattr(Trial, "run", lambda _trial, _change, _is_final: steps.append("written"))
     (tmp_path / "etc/kubernetes").mkdir(parents=True)
     manifest = Difference(path="/etc/kubernetes/manifests/etcd.yaml", there="", wanted=f"spec:\n  containers:\n  - image: registry.k8s.io/etcd:{tag}\n")
     kubeadm_reconfigure.reconfigure({"files": []}, Change([manifest], []), False, lambda argv, stdin=None: Result(0, "", ""), tmp_path)

@@ -203,7 +203,11 @@ def test_only_members_wait_for_their_restart_and_workers_go_first() -> None:
 def test_site_restarts_containerd_on_one_member_at_a_time() -> None:
     plays = plays_of("site.yml")
     prepare = yaml.safe_load((ROOT / "playbooks/tasks/site/prepare.yml").read_text())
-    every = [(play, task) for play in plays for one in play.get("tasks", []) for task in (prepare if "tasks/site/prepare.yml" in one.values() else [one])]
+    (trial,) = yaml.safe_load((ROOT / "playbooks/tasks/site/restart_containerd.yml").read_text())
+    files = {"tasks/site/prepare.yml": prepare, "tasks/site/restart_containerd.yml": trial["block"]}
+    every = [(play, task) for play in plays for one in play.get("tasks", []) for task in next((files[name] for name in files if name in one.values()), [one])]
     running = [(play, task) for play, task in every if any(str(value).endswith("/nodes/containerd.yml") for value in task.values())]
     assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None)]
-    assert running[1][0]["tasks"][-1]["ansible.builtin.import_tasks"] == "tasks/nodes/containerd_serves.yml"
+    assert trial["block"][trial["block"].index(running[1][1]) + 1]["ansible.builtin.import_tasks"] == "../nodes/containerd_serves.yml"
+    states = [task["quorum.kubeadm.containerd_trial"]["state"] for task in (trial["block"][0], trial["block"][-1], trial["rescue"][0])]
+    assert states == ["kept", "passed", "restored"]

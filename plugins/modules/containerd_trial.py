@@ -1,0 +1,86 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep containerd's configuration until a new one is known to work."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: containerd_trial
+short_description: Keep containerd's configuration during a change, and restore it
+version_added: 0.25.0
+author: Quorum contributors (@quorum)
+description:
+  - Copies the files that the role P(quorum.kubeadm.containerd#role) configures, and later drops or restores the copies.
+  - Copies that an interrupted run has left are kept, since they are known to have worked.
+  - Requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  state:
+    description:
+      - V(kept) copies the files.
+      - V(passed) drops the copies, or fails if containerd does not stay up.
+      - V(restored) puts them back and restarts containerd.
+    type: str
+    choices: [kept, passed, restored]
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Keep containerd's configuration
+  quorum.kubeadm.containerd_trial:
+    state: kept
+"""
+
+RETURN = r"""
+files:
+  description: The files that were restored.
+  returned: success
+  type: list
+  elements: str
+  sample: [/etc/containerd/config.toml]
+"""
+
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import check_steady, run_anew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kept_files import CONTAINERD
+
+UNIT = "containerd.service"
+FILES = ("etc/containerd/config.toml", "etc/containerd/proxy.env", f"etc/systemd/system/{UNIT}.d/quorum-kubeadm.conf")
+
+
+def bring_to(state: str, runner: Runner, root: Path) -> list[str]:
+    """Return the restored files. Raises ValueError if containerd does not stay up; the copies then stay."""
+    if state == "kept":
+        kept_files.keep(FILES, root, CONTAINERD)
+        return []
+    back = []
+    if state == "restored":
+        back = kept_files.put_back(root, CONTAINERD)
+        runner(["systemctl", "reset-failed", UNIT])
+        run_anew(runner, [UNIT])
+    check_steady(runner, [UNIT])
+    kept_files.forget(root, CONTAINERD)
+    return [f"/{path}" for path in back]
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec={"state": {"type": "str", "choices": ["kept", "passed", "restored"], "required": True}}, supports_check_mode=True)
+    try:
+        files = [] if module.check_mode else bring_to(module.params["state"], run, Path("/"))
+    except (OSError, ValueError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(files), files=files)
+
+
+if __name__ == "__main__":
+    main()
