@@ -18,6 +18,15 @@
       vars:
         __lease_borrower: reset
 
+    # The next cluster may have another endpoint, and would then take the file for another cluster's.
+    - name: Delete the admin kubeconfig on the controller
+      quorum.kubeadm.fetch_kubeconfig:
+        dest: "{{ plan.inputs.fetch_kubeconfig_to }}"
+        state: absent
+      when: plan.inputs.fetch_kubeconfig_to | length > 0 and inventory_hostname == plan.primary and found.node.state == 'control_plane'
+      # A broken cluster may have lost admin.conf.
+      failed_when: false
+
     - name: Reset the host
       ansible.builtin.include_tasks: tasks/nodes/reset.yml
 

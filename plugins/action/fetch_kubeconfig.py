@@ -11,9 +11,10 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import origin_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import unlogged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import is_as_wanted, with_server, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import fault, is_as_wanted, keep_former, read, with_server, write
 
 
 class ActionModule(HostAction):
@@ -27,6 +28,7 @@ class ActionModule(HostAction):
                 "src": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
                 "dest": {"type": "path", "required": True},
                 "server": {"type": "str", "default": ""},
+                "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             }
         )
         # With -vvv the connection shows what a command printed; with no_log on the task, nobody would see why it failed.
@@ -35,11 +37,22 @@ class ActionModule(HostAction):
         if found.get("failed"):
             raise AnsibleActionFail(f"{arguments['src']} cannot be read: {found.get('msg')}")
         text = with_server(base64.b64decode(found["content"]).decode(), arguments["server"])
-        dest = Path(arguments["dest"])
-        changed = not is_as_wanted(dest, text)
-        if changed and not self._task.check_mode:
-            try:
+        dest, admin = Path(arguments["dest"]), origin_of(text)
+        try:
+            there = read(dest)
+            if arguments["state"] == "absent":
+                changed = origin_of(there).is_copy_of(admin)
+                if changed and not self._task.check_mode:
+                    dest.unlink()
+                return {**result, "changed": changed, "dest": str(dest)}
+            changed, warnings = not is_as_wanted(dest, text), []
+            is_other = bool(there.strip()) and there != text
+            if is_other and (wrong := fault(dest, admin)):
+                raise AnsibleActionFail("; ".join(wrong))
+            if changed and not self._task.check_mode:
+                if is_other and not origin_of(there).is_copy_of(admin):
+                    warnings.append(f"{dest} had other credentials for this server, which are kept as {keep_former(dest)}.")
                 write(dest, text)
-            except OSError as error:
-                raise AnsibleActionFail(f"{dest} cannot be written on the controller: {error.strerror}") from error
-        return {**result, "changed": changed, "dest": str(dest)}
+        except OSError as error:
+            raise AnsibleActionFail(f"{dest} cannot be written on the controller: {error.strerror}") from error
+        return {**result, "changed": changed, "dest": str(dest), "warnings": warnings}

@@ -13,6 +13,8 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Reads the file on the host and writes it on the controller, where it is created with mode 0600. Its content is never returned or shown.
+  - Replaces only a kubeconfig with the same CA or the same server, and fails for any other file. If the former one had another CA or user, it is kept
+    beside the new one.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   src:
@@ -27,6 +29,12 @@ options:
     description: The host and port under which the controller reaches an API server. Empty - what kubeadm wrote, the endpoint.
     type: str
     default: ""
+  state:
+    description: With V(absent), the file on the controller is deleted if it is a copy of the one on the host.
+    type: str
+    choices: [present, absent]
+    default: present
+    version_added: 0.25.0
 """
 
 EXAMPLES = r"""

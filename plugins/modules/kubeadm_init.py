@@ -376,7 +376,7 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
             result = kubeadm(runner, arguments, wanted)
         stdout, stderr = result.stdout, result.stderr
         join = join_facts(stdout)
-    copied = bool(params["kubeconfig"]) and install_kubeconfig(Path(params["kubeconfig"]), root, check_mode)
+    copied = bool(params["kubeconfig"]) and install_kubeconfig(Path(params["kubeconfig"]), root, check_mode, warn)
     certificate, pin = read_authority(root) or (None, None)
     return Outcome(
         changed=needed or unmarked or copied,

@@ -261,7 +261,7 @@ def join(
     reason = wait_ready(root, server, patience) if server else None
     if reason:
         raise Refused(f"the node has joined, but its API server is not ready after {patience} seconds: {reason}")
-    copied = params["control_plane"] and bool(params["kubeconfig"]) and install_kubeconfig(Path(params["kubeconfig"]), root, check_mode)
+    copied = params["control_plane"] and bool(params["kubeconfig"]) and install_kubeconfig(Path(params["kubeconfig"]), root, check_mode, warn)
     return Outcome(
         changed=needed or unmarked or copied,
         state=state,

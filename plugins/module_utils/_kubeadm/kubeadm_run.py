@@ -10,17 +10,20 @@ import fcntl
 import functools
 import os
 import shutil
+import socket
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tuple, Type
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy, recording
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import origin_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
@@ -253,15 +256,22 @@ def reset(
     return result
 
 
-def install_kubeconfig(target: Path, root: Path = Path("/"), check_mode: bool = False) -> bool:
-    """Copy admin.conf for a user who has none or an old one, mode 0600; return whether that changed anything."""
+def install_kubeconfig(target: Path, root: Path = Path("/"), check_mode: bool = False, warn: Callable[[str], None] = lambda _text: None) -> bool:
+    """Copy admin.conf for a user who has none or an old one, mode 0600; return whether that changed anything. One with other clusters stays."""
     source = root / ADMIN_KUBECONFIG
     if not source.exists():  # check mode on a node that is still to be initialised or joined
         return True
     content = source.read_bytes()
     if target.is_file() and target.read_bytes() == content and target.stat().st_mode & 0o777 == 0o600:
         return False
+    differs = target.is_file() and target.read_bytes() != content
+    there, admin = origin_of(text_of(target) if differs else ""), origin_of(text_of(source))
+    if there.servers and not there.gives_way_to(admin):
+        warn(f"{socket.gethostname()}: {target} has other clusters or logins, and stays; this cluster's kubeconfig is /{ADMIN_KUBECONFIG}")
+        return False
     if not check_mode:
+        if differs and not target.is_symlink() and not there.is_copy_of(admin):
+            warn(f"{socket.gethostname()}: {target} is replaced; a copy is kept as {keep_copy(target)}")
         target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with atomic.users_directory(target.parent) as directory:
             atomic.write(Path(target.name), content, dir_fd=directory)

@@ -35,6 +35,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     read_certificates,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
     CA_KEY,
     CERTIFICATE_DATA,
     ETCD_CA_KEY,
@@ -176,6 +177,7 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
     renew_own = own is not None and (every or due(own, now))
     restart = renew_client or renew_own or (root / SET_ASIDE).exists()
     stdout = stderr = ""
+    former = text_of(root / ADMIN_KUBECONFIG)
     if not check_mode:
         given = documents(params, runner) if names or renew_client else []
         given = as_stacked(given) if signs_for_etcd else given
@@ -189,7 +191,7 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
         if restart:
             kubelet.restart(runner)
             (root / SET_ASIDE).unlink(missing_ok=True)
-    copies = update_copies(root, check_mode, renewed="admin.conf" in names)
+    copies = update_copies(root, check_mode, renewed="admin.conf" in names, former=former)
     renewed = [*names, *([KUBELET_CLIENT] if renew_client else []), *([KUBELET_SERVER] if renew_own else [])]
     return Outcome(
         changed=bool(renewed or copies or restart),

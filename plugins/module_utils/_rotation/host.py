@@ -31,7 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, SERVICE_ACCOUNT, SIGNER, Rotation, stage_mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, located
 
 # Seconds for each wait. The kubelet delays a container that has ended several times, and after an expiry the hosts wait for each other.
 TIMEOUT = 300
@@ -80,10 +80,11 @@ class Host(NamedTuple):
         rotation = self.rotation
         issuing.install(files.trust_files(rotation, stage, self.root))
         due = [] if stage == TRUST else progress.to_issue(rotation["new"], stage != ISSUE, self.root, expired=rotation["at_once"])
+        former = text_of(self.root / ADMIN_KUBECONFIG)
         for leaf in due:
             self._issue(leaf)
         # In a rotation at once, admin.conf no longer trusts the CA that has signed its copies.
-        update_copies(self.root, former_ca=rotation["old"].get(CLUSTER, "") if rotation["at_once"] else "")
+        update_copies(self.root, former_ca=rotation["old"].get(CLUSTER, "") if rotation["at_once"] else "", former=former)
         return [leaf for leaf in due if leaf.name == KUBELET_SERVER]
 
     def _issue(self, leaf: Leaf) -> None:

@@ -8,17 +8,21 @@ from __future__ import annotations
 import contextlib
 import os
 import stat
+from datetime import datetime, timezone
 from pathlib import Path
-from typing import Callable
+from typing import Callable, Iterator, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, organizations
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, organizations, validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_client_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CERTIFICATE_DATA, KEY_DATA
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 
 # Where kubeadm's own words tell an administrator to put it.
 PLACES = ("root/.kube/config", "home/*/.kube/config")
+# Where people keep further ones.
+ANYWHERE = tuple(f"{home}/{name}" for home in ("root", "home/*") for name in (".kube/*", "*.conf", "*config*"))
+ADMINISTRATORS = {"kubernetes-admin", "kubernetes-super-admin"}
 # Characters. Any user can put a file there.
 _LONGEST = 2**18
 
@@ -56,30 +60,83 @@ def is_only_for(kubeconfig: str, authorities: str) -> bool:
         return False
 
 
-def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "") -> list[Path]:
-    """Write the administrator's kubeconfig over older copies of it, and return these: they differ from it in the certificate and its key alone.
+def _expiry(kubeconfig: str) -> datetime:
+    return validity(_embedded(kubeconfig, CERTIFICATE_DATA)).not_after
 
-    Where it is `renewed`, which check mode only foresees, these are all copies. `former_ca` is the one that a rotation is replacing.
+
+def _has_access(text: str, former: str) -> bool:
+    """Who has let a copy expire has lost access, unless the administrator's own kubeconfig expired no later."""
+    expiry = _expiry(text)
+    try:
+        return expiry > datetime.now(timezone.utc) or expiry >= _expiry(former)
+    except ValueError:
+        return False
+
+
+def _refresh(root: Path, is_copy: Callable[[str], bool], former: str, check_mode: bool) -> list[Path]:
+    admin, copies = text_of(root / ADMIN_KUBECONFIG), []
+    for file in _opened(root, PLACES) if admin else ():
+        if is_copy(file.text) and (file.path == root / PLACES[0] or file.text in (admin, former) or _has_access(file.text, former)):
+            copies.append(file.path)
+            if not check_mode:
+                atomic.rewrite(Path(file.path.name), (root / ADMIN_KUBECONFIG).read_bytes(), file.status, dir_fd=file.directory)
+    return copies
+
+
+def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "", former: str = "") -> list[Path]:
+    """Write the administrator's kubeconfig over older copies that still give access, and return these: they differ from it in the credentials alone.
+
+    Where it is `renewed`, which check mode only foresees, these are all copies. `former_ca` is the one that a rotation is replacing, and `former` the
+    kubeconfig before the renewal.
     """
     admin = text_of(root / ADMIN_KUBECONFIG)
-    return _visit(root, lambda text: renewed if text == admin else _is_copy(text, admin, former_ca), check_mode) if admin else []
+    return _refresh(root, lambda text: renewed if text == admin else _is_copy(text, admin, former_ca), former, check_mode)
 
 
 def find_copies(root: Path, every: bool) -> list[Path]:
-    """Return the copies of the administrator's kubeconfig that are older than it, or every one."""
-    return update_copies(root, check_mode=True, renewed=every)
+    """Return the copies of the administrator's kubeconfig that are older than it, or every one; expired ones too."""
+    admin = text_of(root / ADMIN_KUBECONFIG)
+    return [file.path for file in _opened(root, PLACES) if admin and (every if file.text == admin else _is_copy(file.text, admin))]
 
 
 def replace_copies_of(former: str, root: Path) -> list[Path]:
-    """Write the administrator's kubeconfig over the copies of a former one, and return them."""
+    """Write the administrator's kubeconfig over the copies of a former one that have not expired, and return them."""
     admin = text_of(root / ADMIN_KUBECONFIG)
-    return _visit(root, lambda text: text != admin and _is_copy(text, former), False) if admin else []
+    return _refresh(root, lambda text: text != admin and _is_copy(text, former), "", False)
 
 
-def _visit(root: Path, is_wanted: Callable[[str], bool], check_mode: bool) -> list[Path]:
+def remove_logins(root: Path, authorities: str, is_own: Callable[[Path], bool], check_mode: bool) -> tuple[list[Path], list[Path]]:
+    """Remove the kubeconfigs in home directories that have only an administrator's login by these CAs. Return them, and those with other logins by them."""
+    removed, kept = [], []
+    for file in _opened(root, ANYWHERE):
+        logins = _logins(file.text, authorities)
+        if logins and set(logins) <= ADMINISTRATORS and is_only_for(file.text, authorities) and is_own(file.path):
+            removed.append(file.path)
+            if not check_mode:
+                os.unlink(file.path.name, dir_fd=file.directory)
+        elif logins:
+            kept.append(file.path)
+    return removed, kept
+
+
+def _logins(kubeconfig: str, authorities: str) -> list[str | None]:
+    try:
+        pairs = zip(*(map(decoded, yaml_reader.values(kubeconfig, name)) for name in (CERTIFICATE_DATA, KEY_DATA))) if KEY_DATA in kubeconfig else ()
+        return [common_name(certificate) for certificate, key in pairs if is_client_of(certificate, key, authorities)]
+    except (ValueError, RecursionError):
+        return []
+
+
+class _File(NamedTuple):
+    path: Path
+    text: str
+    status: os.stat_result
+    directory: int
+
+
+def _opened(root: Path, places: Sequence[str]) -> Iterator[_File]:
     """A user can replace the file or its directory by a link at any moment, so each is opened once, and no link is followed."""
-    copies = []
-    for path in (path for place in PLACES for path in sorted(root.glob(place))):
+    for path in dict.fromkeys(path for place in places for path in sorted(root.glob(place))):
         with contextlib.ExitStack() as opened:
             try:
                 directory = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
@@ -91,8 +148,4 @@ def _visit(root: Path, is_wanted: Callable[[str], bool], check_mode: bool) -> li
                     text = file.read(_LONGEST) if stat.S_ISREG(status.st_mode) else ""
             except OSError:
                 continue
-            if is_wanted(text):
-                copies.append(path)
-                if not check_mode:
-                    atomic.rewrite(Path(path.name), (root / ADMIN_KUBECONFIG).read_bytes(), status, dir_fd=directory)
-    return copies
+            yield _File(path, text, status, directory)

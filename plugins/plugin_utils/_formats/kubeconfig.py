@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import stat
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import Origin, origin_of
 
 MODE = 0o600
+OWN_FILE = "write the path of a file of its own"
 
 
 def with_server(text: str, server: str) -> str:
@@ -48,17 +51,30 @@ def unwritable(path: Path) -> str:
     return ""
 
 
-def fault(path: Path) -> tuple[str, str] | None:
-    """Why a file cannot be written, or should not be, and what to write; None where it can. Directories that are missing are made."""
+def read(path: Path) -> str:
+    """The text of whatever file is there; empty without one."""
+    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
+
+
+def fault(path: Path, wanted: Origin | None = None) -> tuple[str, str] | None:
+    """Why a kubeconfig of this origin cannot be written, or should not be, and what to write; None where it can. Directories that are missing are made."""
     if path.is_dir():
         return f"{path} is a directory", f"write the name of a file, such as {path / 'kubeconfig'}"
     wrong = unwritable(path)
     if wrong:
         return wrong, "write another path, such as ~/kubeconfig"
-    text = path.read_bytes().decode(errors="replace").strip() if path.exists() else ""
-    if text:
-        # Each cluster has one server. With kubectl's own file, the access to all others would be gone.
-        servers = len(re.findall(r"(?m)^ +server:", text))
-        if servers != 1:
-            return f"{path} {'has several clusters' if servers else 'is no kubeconfig'}, and would be replaced", "write the path of a file of its own"
+    there = origin_of(read(path))
+    if read(path).strip() and not there.is_plain:
+        wrong = "has several clusters" if len(there.servers) > 1 else "has other logins than the administrator's" if there.servers else "is no kubeconfig"
+        return f"{path} {wrong}, and would be replaced", OWN_FILE
+    if there.servers and wanted and not there.gives_way_to(wanted):
+        return f"{path} has the credentials of another CA, for {there.servers[0]}, and would be replaced", f"{OWN_FILE}; or delete it if nobody needs it"
     return None
+
+
+def keep_former(path: Path) -> Path:
+    """Copy the file beside itself, and return where. The server alone does not prove that its cluster is gone."""
+    content = path.read_bytes()
+    copy = path.with_name(f"{path.name}.{hashlib.sha256(content).hexdigest()[:8]}")
+    atomic.write(copy, content, MODE)
+    return copy

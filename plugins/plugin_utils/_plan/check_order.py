@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.cha
     check_version,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import check_damage, warn_of_damage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.kubeconfig_checks import check_kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
@@ -35,7 +36,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.a
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.control_plane_checks import (
     check_files,
     check_kubeadm_patches,
-    check_kubeconfig,
     check_leases,
     check_static_pods,
     check_validity,

@@ -15,7 +15,7 @@ from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import AVAILABILITY, PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory, load
 from .machines import NODES, Machine
-from .saved import Saved
+from .saved import KUBECONFIG, Saved
 
 BALANCER = Machine("lb", "198.18.64.30")
 BALANCED = {
@@ -107,6 +107,8 @@ class Lab:
 
     def provide(self, cluster, needs):
         guests.destroy()
+        # The next cluster may have another endpoint.
+        KUBECONFIG.unlink(missing_ok=True)
         now = identity()
         left = json.loads(self.record.read_text()) if self.record.exists() else {}
         left = left if now and left.get("identity") == now else {}
