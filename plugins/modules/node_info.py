@@ -295,6 +295,14 @@ node:
           not_before: "2026-11-28T16:12:52Z"
           not_after: "2027-11-28T16:17:52Z"
           names: [cp1, kubernetes, 192.0.2.11]
+    given_certificates:
+      description:
+        - As RV(node.certificates), those that only the owner can replace. C(name) is that of a CA with C(-issuer) for the first of its issuers to expire, or the
+          API server's flag that names the file, such as C(etcd-certfile).
+      returned: if there are any
+      type: list
+      elements: dict
+      version_added: 0.25.0
     kubelet_elsewhere:
       description: >-
         The API server of another control plane that a run has left the kubelet of this one with when it was killed, and the kubelet's own after it.
@@ -607,7 +615,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates, read_given
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD, own_proxies
@@ -902,6 +910,7 @@ def node(
         "authorities": read_authorities(root),
         "rotation": read_progress(root),
         "certificates": read_certificates(root),
+        **({"given_certificates": given} if (given := read_given(root)) else {}),
         "kubelet_elsewhere": left_elsewhere(root),
         "kubelet_serving": read_serving(runner, root),
         "outdated_components": outdated(root),

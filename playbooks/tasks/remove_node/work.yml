@@ -17,6 +17,11 @@
       when: visit.enters
       register: __visit_moved
 
+    - name: Take the remaining pods out of their Services
+      quorum.kubeadm.node_withdrawal:
+      when: visit.enters
+      register: __visit_withdrawn
+
     - name: Move the virtual IP to another host
       quorum.kubeadm.address_handover:
         address: "{{ visit.address }}"

@@ -104,8 +104,33 @@ def _leave_services(root: Path) -> list[KubernetesObject]:
     problems = node.leave_services(ready, deadline)
     _say("\n".join([f"{len(ready) - len(problems)} of {len(ready)} ready pods leave their Services", *problems]))
     if ready:
-        time.sleep(min(SETTLING + FOR_EACH_POD * len(ready), LONGEST_SETTLING))
+        _settle(ready)
     return pods
+
+
+def _settle(pods: Sequence[KubernetesObject]) -> None:
+    time.sleep(min(SETTLING + FOR_EACH_POD * len(pods), LONGEST_SETTLING))
+
+
+def withdraw(root: Path, check_mode: bool) -> tuple[int, list[str]]:
+    """Before a reset: take the ready pods out of their Services, and stop the kubelet. Return their number, and the errors, which do not keep the node."""
+    deadline = Deadline(MARKING)
+    try:
+        node = own_node(root)
+        ready = list(filter(is_ready, node.pods(deadline))) if node else []
+    except (Refused, OSError) as error:
+        return 0, [str(error)]
+    if check_mode or not node or not ready:
+        return len(ready), []
+    _signal_kubelet(signal.SIGSTOP)
+    try:
+        problems = node.leave_services(ready, deadline)
+        _settle(ready)
+    finally:
+        # systemd would let it continue before it ends, and restart it after the signal alone.
+        _signal_kubelet(signal.SIGKILL)
+        _run(["systemctl", "stop", "--no-block", "kubelet.service"])
+    return len(ready), problems
 
 
 def _stop_pods(pods: Sequence[KubernetesObject], root: Path) -> dict[int, Deadline]:
