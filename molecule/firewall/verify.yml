@@ -33,6 +33,19 @@
         name: nftables.service
         state: reloaded
 
+    - name: Stop it, which flushes the ruleset and loads nothing
+      ansible.builtin.systemd_service:
+        name: nftables.service
+        state: stopped
+
+    - name: Wait for the table
+      ansible.builtin.command: nft list table inet quorum_kubeadm
+      register: listed
+      until: listed.rc == 0
+      retries: 5
+      delay: 1
+      changed_when: false
+
 - name: The rules are back
   ansible.builtin.import_playbook: reach.yml
   vars: *stranger

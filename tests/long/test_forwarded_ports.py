@@ -84,7 +84,10 @@ def test_an_address_of_their_own_and_switching_off_and_on(cluster):
         assert_closed(OWN, forwarded.API_PORT, 6443, 10250)
         assert_closed(VIP, 80, 443)
         assert all(map(forwarded.remains, CONTROL_PLANES))
-        CONTROL_PLANES[0].run("nft", "delete", "table", "inet", "quorum_forwarded")
+        for node in CONTROL_PLANES:
+            node.shell("nft delete table inet quorum_forwarded; sleep 3; nft list table inet quorum_forwarded")
+        assert_closed(OWN, forwarded.API_PORT, 6443, 10250)
+        CONTROL_PLANES[0].run("systemctl", "stop", "quorum-forwarder-rules")
         run = cluster.start("verify", "--check")
         assert run.wait() != 0
         run.says(f"API is open at {OWN}")

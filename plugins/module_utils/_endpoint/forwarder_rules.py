@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The packet rules of the forwarded ports. Their unit stays active after `nft flush ruleset`, so the kernel is asked."""
+"""The packet rules of the forwarded ports. Their unit may be stopped, or of an earlier release, so the kernel is asked."""
 
 from __future__ import annotations
 

@@ -35,7 +35,8 @@ POLICIES = {name: f"/etc/firewalld/policies/{name}.xml" for name in ("quorum-kub
 COMMENT = "quorum.kubeadm"
 UFW_RULES = ("/etc/ufw/user.rules", "/etc/ufw/user6.rules")
 
-# nftables.service of the distributions empties the whole ruleset whenever it is started, reloaded or stopped.
+# `nft flush ruleset` deletes every table, and nftables.service runs it whenever it is started, reloaded or stopped. So the unit stays, and looks each second.
+# `nft monitor` would have to parse all of kube-proxy's changes, and a table with the flag owner breaks a ruleset that was saved with it.
 UNIT_TEXT = f"""# {MANAGED}
 [Unit]
 Description=Closes the ports of a Kubernetes cluster to strangers
@@ -44,15 +45,15 @@ Wants=network-pre.target
 Before=network-pre.target shutdown.target
 Conflicts=shutdown.target
 After=nftables.service
-PartOf=nftables.service
 ReloadPropagatedFrom=nftables.service
 
 [Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/usr/sbin/nft -f {RULES}
+ExecStartPre=/usr/sbin/nft -f {RULES}
+ExecStart=/bin/sh -c 'while :; do loaded=$$(nft list table {TABLE} || echo none); \\
+    while sleep 1 && [ "$$(nft list table {TABLE})" = "$$loaded" ]; do :; done; nft -f {RULES}; done'
+Restart=always
 ExecReload=/usr/sbin/nft -f {RULES}
-ExecStop=-/usr/sbin/nft delete table {TABLE}
+ExecStopPost=-/usr/sbin/nft delete table {TABLE}
 
 [Install]
 WantedBy=sysinit.target

@@ -111,7 +111,7 @@ def test_ports_change_no_file_of_the_api_and_a_removal_and_a_reset_find_all_of_t
 def test_the_hosts_limit_of_tcp_memory_is_above_the_forwarders_and_never_lowered(written, tmp_path, mebibytes):
     files, limits, pages = written(PORT), tmp_path / "tcp_mem", 2**20 // os.sysconf("SC_PAGESIZE")
     limits.write_text(f"{mebibytes * pages}\t{mebibytes * pages * 4 // 3}\t{mebibytes * pages * 2}\n")
-    (command,) = re.findall("(?m)^ExecStart=-(.*tcp_mem.*)", files["/etc/systemd/system/quorum-forwarder-rules.service"])
+    (command,) = re.findall("(?m)^ExecStartPre=-(.*tcp_mem.*)", files["/etc/systemd/system/quorum-forwarder-rules.service"])
     subprocess.run(shlex.split(command.replace("$$", "$").replace("/proc/sys/net/ipv4", str(tmp_path))), check=True)
     low, pressure, high = (int(one) // pages for one in limits.read_text().split())
     assert "MemoryMax=262M" in files["/etc/systemd/system/quorum-forwarder.service"]
