@@ -68,8 +68,17 @@ PROFILES: dict[str, dict[str, Any]] = {
 _NAMED = ("kubeadm_config", "admission_config")
 
 
+def _with_exemptions(plugin: dict[str, Any]) -> dict[str, Any]:
+    """The user's PodSecurity replaces the profile's, except for the namespaces without which the pod network would not start again."""
+    if plugin["name"] != "PodSecurity" or plugin.get("configuration", {}).get("defaults", {}).get("enforce", "privileged") == "privileged":
+        return plugin
+    return merged({"configuration": {"exemptions": {"namespaces": list(SYSTEM_NAMESPACES)}}}, plugin)
+
+
 def over(preset: Any, given: Any, name: str) -> Any:
     """The value of an input that the profile sets to one value, and the user to another, or to None."""
     if given is None or not isinstance(preset, dict):
         return preset if given is None else given
+    if name == "admission_config":
+        given = {**given, "plugins": [_with_exemptions(plugin) for plugin in given.get("plugins", [])]}
     return merged(preset, given) if name in _NAMED else {**preset, **given}

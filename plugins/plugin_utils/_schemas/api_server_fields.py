@@ -204,7 +204,13 @@ def authorization_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
                 yield wrong, f"write the kubeconfig by cluster_files to {DIRECTORY}, and its path here"
 
 
-def _closes_kube_system(pod_security: Mapping[str, Any]) -> bool:
+CLOSES_KUBE_SYSTEM = (
+    "with which no kube-proxy and no pod network starts",
+    "write kube-system into exemptions.namespaces, and the pod network's own namespaces where it has any",
+)
+
+
+def closes_kube_system(pod_security: Mapping[str, Any]) -> bool:
     exempt = pod_security.get("exemptions", {}).get("namespaces", [])
     return pod_security.get("defaults", {}).get("enforce", "privileged") != "privileged" and "kube-system" not in exempt
 
@@ -221,11 +227,8 @@ def admission_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
             yield from wrong
             if not wrong and not {"apiVersion", "kind"} <= set(plugin["configuration"]):
                 yield f"has {where} without apiVersion and kind", "write apiVersion: pod-security.admission.config.k8s.io/v1, kind: PodSecurityConfiguration"
-            elif not wrong and _closes_kube_system(plugin["configuration"]):
-                yield (
-                    f"has {where}, with which no kube-proxy and no pod network starts",
-                    "write kube-system into exemptions.namespaces, and the pod network's own namespaces where it has any",
-                )
+            elif not wrong and closes_kube_system(plugin["configuration"]):
+                yield f"has {where}, {CLOSES_KUBE_SYSTEM[0]}", CLOSES_KUBE_SYSTEM[1]
         elif "path" in plugin and not plugin["path"].startswith(f"{DIRECTORY}/"):
             yield f"has plugins[{position}].path, which the API server does not see", f"write the file by cluster_files to {DIRECTORY}, and its path here"
 

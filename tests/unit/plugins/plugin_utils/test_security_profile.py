@@ -175,3 +175,25 @@ def test_the_user_goes_before_the_profile_and_the_plan_says_where() -> None:
     there = {"found": living(), "cluster": CLUSTER, "inputs": {**HARDENED, "cluster_audit_log": False}}
     summaries = {procedure: " ".join(plan(procedure=procedure, **there)["summary"]) for procedure in ("site", "reconfigure", "reboot")}
     assert [procedure for procedure, summary in summaries.items() if "hardened" in summary] == ["site", "reconfigure"]
+
+
+POD_SECURITY = {"apiVersion": "pod-security.admission.config.k8s.io/v1", "kind": "PodSecurityConfiguration", "defaults": {"enforce": "restricted"}}
+
+
+def test_the_users_pod_security_keeps_the_exemptions_of_the_profile() -> None:
+    own = {**POD_SECURITY, "exemptions": {"namespaces": ["monitoring", "kube-system"]}}
+    made = plan(inputs={**HARDENED, "cluster_admission_config": {"plugins": [{"name": "PodSecurity", "configuration": own}]}})
+    (plugin,) = documents(made)[flags(made)["admission-control-config-file"]]["plugins"]
+    namespaces = ["kube-system", "calico-system", "calico-apiserver", "tigera-operator", "monitoring"]
+    assert plugin == {"name": "PodSecurity", "configuration": {**POD_SECURITY, "exemptions": {"namespaces": namespaces}}}
+
+
+def test_pod_security_in_a_file_must_exempt_kube_system() -> None:
+    def inputs(configuration: dict[str, Any]) -> dict[str, Any]:
+        path = "/etc/kubernetes/api-server/pods.yaml"
+        admission = {"plugins": [{"name": "PodSecurity", "path": path}]}
+        return {**HARDENED, "cluster_admission_config": admission, "cluster_files": [{"path": path, "content": yaml.safe_dump(configuration)}]}
+
+    with pytest.raises(Refused, match="pods.yaml, with which no kube-proxy"):
+        plan(inputs=inputs(POD_SECURITY))
+    assert plan(inputs=inputs({**POD_SECURITY, "exemptions": {"namespaces": ["kube-system"]}}))
