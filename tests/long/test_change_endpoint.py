@@ -143,7 +143,7 @@ def test_a_guides_endpoint_is_replaced_on_the_same_address(cluster, vault):
     after = cluster.run("drill", vault, drill_confirm="yes", drill_faults=["haproxy_killed"], drill_output=cluster.logs / "after")
     report(*after.lines(r"^ *[✓✗]"))
 
-    cluster.inventory.update(cluster_kubernetes_version=VERSION)
+    cluster.inventory.update(cluster_kubernetes_version=VERSION, cluster_kubeadm_config={})
     cluster.run("upgrade", vault)
     checks.assert_version(VERSION, nodes)
     assert_hand_edits_hold()

@@ -44,6 +44,7 @@ class UpgradeFacts(TypedDict):
     metrics_problem: str | None
     kubelet_flags: list[str]
     referring_pods: list[str]
+    selinux: bool
     previous: dict[str, str]
     snapshots: list[str]
 
@@ -102,6 +103,7 @@ def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> Upgrade
         metrics_problem=problem,
         kubelet_flags=lasting_kubelet_flags(root),
         referring_pods=referring_pods(root),
+        selinux=(root / "sys/fs/selinux/enforce").exists(),
         previous=previous_versions(root),
         snapshots=[f"/{SNAPSHOTS}/{file.name}" for file in sorted((root / SNAPSHOTS).glob("before-*.db"))],
     )

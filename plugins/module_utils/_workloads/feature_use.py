@@ -62,7 +62,7 @@ def _features(spec: Mapping[str, Any]) -> Iterator[str]:
     if any("exec" in one.get(f"{kind}Probe", {}) for one in _containers(spec) for kind in ("liveness", "readiness", "startup")):
         yield "exec_probe"
     if any(map(is_ambiguous, _addresses(spec))):
-        yield "ambiguous_address"
+        yield "ambiguous_pod_address" if "hostAliases" in spec or "dnsConfig" in spec else "ambiguous_address"
 
 
 def _mount_levels(spec: Mapping[str, Any], volume: str) -> set[str]:
@@ -110,7 +110,10 @@ def _objects(kubectl: Kubectl) -> Iterator[KubernetesObject]:
         if "claimRef" in spec and ("iscsi" in spec or "fc" in spec or spec.get("csi", {}).get("driver") in drivers):
             yield volume
     for path in COLLECTIONS:
-        yield from kubectl.pages(path, size=PAGE)
+        for thing in kubectl.pages(path, size=PAGE):
+            # An incomplete list stops the upgrade, so the size of a cluster must not cause one.
+            kubectl.deadline.renew()
+            yield thing
     for name in ("workloads", "podgroups"):
         try:
             yield from kubectl.pages(f"{ALPHA_SCHEDULING}/{name}")

@@ -26,13 +26,17 @@ class RemovedFeature(NamedTuple):
     effect: str
     """What the minor does, as the end of a sentence."""
     advice: str
-    refuses: bool = False
+    refuses: bool = True
+    """False only where what exists goes on working, also after a drain."""
     only_without: str = ""
     """A feature gate of the kubelet: unless it is off, nothing changes."""
+    gate: str = ""
+    """A feature gate that keeps the old behaviour, if it is off in the cluster."""
 
 
 GIT_REPO = RemovedFeature("git_repo", "starts no pod with a gitRepo volume", "clone the repository in an init container")
 STATIC_POD = RemovedFeature("static_pod_reference", "starts no static pod that refers to an API object", "use files of the host, or a DaemonSet")
+_UNAMBIGUOUS = "write it without leading zeros, ::ffff: and bits beyond the prefix length"
 
 
 class Minor(NamedTuple):
@@ -78,7 +82,6 @@ MINORS: Mapping[int, Minor] = {
                 "exec_probe",
                 "enforces the timeout of exec probes",
                 "check their timeoutSeconds before you remove the feature gate ExecProbeTimeout",
-                refuses=True,
                 only_without="ExecProbeTimeout",
             ),
         ),
@@ -94,8 +97,10 @@ MINORS: Mapping[int, Minor] = {
             RemovedFeature(
                 "ambiguous_address",
                 "rejects new objects with an ambiguous IP address or CIDR",
-                "write it without leading zeros, ::ffff: and bits beyond the prefix length",
+                _UNAMBIGUOUS,
+                refuses=False,
             ),
+            RemovedFeature("ambiguous_pod_address", "rejects new pods with an ambiguous IP address", _UNAMBIGUOUS, gate="StrictIPCIDRValidation"),
         ),
     ),
     37: Minor(
@@ -122,8 +127,9 @@ MINORS: Mapping[int, Minor] = {
                 "shared_selinux_volume",
                 "does not let pods with different SELinux labels share a volume on a node with SELinux",
                 "set securityContext.seLinuxChangePolicy to Recursive in all of them",
+                gate="SELinuxMount",
             ),
-            RemovedFeature("alpha_scheduling", "cannot read objects of scheduling.k8s.io/v1alpha2", "delete them first", refuses=True),
+            RemovedFeature("alpha_scheduling", "cannot read objects of scheduling.k8s.io/v1alpha2", "delete them first"),
         ),
     ),
     38: Minor(

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgra
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step, trial
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import ADDON_PHASES_SINCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, feature_gates, tables
@@ -110,7 +110,9 @@ def check_upgrade_budgets(situation: Situation) -> Iterator[Problem]:
 def check_upgrade_etcd(situation: Situation) -> Iterator[Problem]:
     following = situation.upgrade
     if following:
-        yield from etcd_problems(etcd_step.tags(situation), [following["version"], *following["further"]], etcd_step.is_automatic(situation, following))
+        too_old = etcd_problems(etcd_step.tags(situation), [following["version"], *following["further"]], etcd_step.is_automatic(situation, following))
+        # A trial leaves etcd as it is.
+        yield from too_old or (() if situation.said(trial.WORD) else etcd_step.check_tag(situation))
         yield from etcd_step.check_bundles(situation)
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import ETCD, EtcdStep, Upgrade, etcd_release, minor
@@ -83,6 +84,21 @@ def step(situation: Situation, following: Upgrade) -> EtcdStep | None:
         bundles={host: source.bundle for host, source in sources.items()},
         others=sorted({other for source in sources.values() for other in source.others}),
     )
+
+
+def check_tag(situation: Situation) -> Iterator[Problem]:
+    """kubeadm leaves etcd as it is while its configuration has a tag. Only a new minor of Kubernetes is refused for that, and only before it has begun."""
+    following, wanted = situation.upgrade, situation.inputs.kubernetes_version
+    if following is None or following["own_etcd"] or minor(following["there"]) >= minor(wanted) or minor(wanted) not in MINORS:
+        return
+    brought = MINORS[minor(wanted)].etcd
+    behind = {tag for tag in tags(situation).values() if (there := etcd_release(tag)) and there < (etcd_release(brought) or ())}
+    if behind:
+        yield Problem(
+            "cluster_kubeadm_config",
+            f"has etcd.local.imageTag, so etcd would stay at {listed(sorted(behind))}, although Kubernetes 1.{minor(wanted)} comes with {brought}",
+            "delete the tag. To choose a release, write its tag after the upgrade, and run `ansible-playbook quorum.kubeadm.reconfigure`",
+        )
 
 
 def check_bundles(situation: Situation) -> Iterator[Problem]:

@@ -1891,8 +1891,17 @@ def test_what_kubeadm_is_told_when_it_upgrades() -> None:
 
 def test_etcd_of_the_version_comes_where_the_user_has_no_tag() -> None:
     own = upgrade(at("1.36.5"))["upgrade"]
-    tagged = upgrade(at("1.36.5"), inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.6.14-0"}}}})["upgrade"]
+    tagged = upgrade(with_etcd(*["3.7.1-0"] * 3), inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.7.1-0"}}}})["upgrade"]
     assert own is not None and own["own_etcd"] and tagged is not None and not tagged["own_etcd"]
+
+
+@pytest.mark.parametrize("tag", ["3.6.14-0", "3.7.1-0"])
+def test_a_tag_does_not_keep_etcd_behind_a_new_minor(tag: str) -> None:
+    """kubeadm reads the cluster's tag, so a later one in the inventory does not help."""
+    inputs = {"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": tag}}}}
+    (said,) = refusals(at("1.36.5"), inputs=inputs)
+    assert "etcd would stay at 3.6.14-0, although Kubernetes 1.37 comes with 3.7.0-0" in said and "delete the tag" in said
+    assert upgrade(at("1.37.1"), inputs=inputs)["upgrade"]
 
 
 def with_etcd(*tags: str, version: str = "1.36.5") -> dict[str, Any]:

@@ -42,11 +42,13 @@ def test_each_workload_is_named_once():
         thing("Pod", "probed", {"containers": [{"livenessProbe": {"exec": {}}}]}),
         thing("NetworkPolicy", "out", {"egress": [{"to": [{"ipBlock": {"cidr": "10.0.0.0/8", "except": ["10.1.0.1/16"]}}]}, {}]}),
         thing("PodGroup", "gang", {}),
+        thing("StatefulSet", "named", {"template": {"spec": {"hostAliases": [{"ip": "010.0.0.1"}]}}}),
     ]
     assert find(objects) == {
         "git_repo": ["CronJob a/nightly", "Deployment a/site"],
         "exec_probe": ["Pod a/probed"],
         "ambiguous_address": ["NetworkPolicy a/out"],
+        "ambiguous_pod_address": ["StatefulSet a/named"],
         "alpha_scheduling": ["PodGroup a/gang"],
     }
 
@@ -69,14 +71,30 @@ def test_static_pods_are_found_on_their_hosts(tmp_path):
         (directory / name).write_text("spec: {containers: [{envFrom: [{secretRef: {name: a}}]}]}")
     cluster = using("1.36.5")
     cluster["found"]["w1"]["upgrade"] = {**cluster["found"]["w1"]["upgrade"], "referring_pods": referring_pods(tmp_path)}
-    assert [line.partition(" that ")[0] for line in upgrade(cluster)["warnings"]] == ["own.yaml on w1: Kubernetes 1.37 starts no static pod"]
+    assert [line.partition(" that ")[0] for line in refusals(cluster)] == ["own.yaml on w1: Kubernetes 1.37 starts no static pod"]
 
 
 def test_only_minors_on_the_path_count():
-    warning = "Pod a/b: Kubernetes 1.36 starts no pod with a gitRepo volume; clone the repository in an init container."
-    assert warning in upgrade(using("1.34.3", git_repo=["Pod a/b"]), inputs=LISTED)["warnings"]
+    (said,) = refusals(using("1.34.3", git_repo=["Pod a/b"]), inputs=LISTED)
+    assert said.startswith("Pod a/b: Kubernetes 1.36 starts no pod with a gitRepo volume")
     assert upgrade(using("1.36.5", git_repo=["Pod a/b"]))["warnings"] == []
-    assert "were not checked" in upgrade(using("1.36.5", "timeout"))["warnings"][0]
+    assert "were not checked" in refusals(using("1.36.5", "timeout"))[0]
+
+
+def test_an_ambiguous_address_is_refused_only_in_pods():
+    (warning,) = upgrade(using("1.34.3", ambiguous_address=["Service a/b"]), inputs=LISTED)["warnings"]
+    assert warning.startswith("Service a/b: Kubernetes 1.36 rejects new objects")
+    (said,) = refusals(using("1.34.3", ambiguous_pod_address=["Deployment a/b"]), inputs=LISTED)
+    assert said.startswith("Deployment a/b: Kubernetes 1.36 rejects new pods")
+
+
+def test_a_shared_volume_is_refused_only_where_it_would_be_mounted_with_a_label():
+    cluster = using("1.36.5", shared_selinux_volume=["Pod a/x", "Pod a/y"])
+    assert upgrade(cluster)["warnings"] == []
+    cluster["found"]["w1"]["upgrade"] = {**cluster["found"]["w1"]["upgrade"], "selinux": True}
+    assert "does not let pods with different SELinux labels" in refusals(cluster)[0]
+    cluster["cluster"]["documents"] = {**cluster["cluster"]["documents"], "kubelet": "featureGates: {SELinuxMount: false}"}
+    assert upgrade(cluster)["warnings"] == []
 
 
 def test_refusals():
