@@ -6,7 +6,7 @@
     procedure: rotate_encryption_key
 
 - name: Check the encrypted objects
-  hosts: control_planes
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -17,22 +17,43 @@
       quorum.kubeadm.stored_encryption:
         layout: "{{ plan.encryption.written }}"
       when: inventory_hostname == plan.primary and plan.encryption.written | length > 0
+      register: __stored
+
+    # The API servers' files do not show whether an earlier run came to its end, or what a restore has brought back.
+    - name: Search etcd's files for old values
+      quorum.kubeadm.etcd_old_values:
+        layout: "{{ plan.encryption.described }}"
+        prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
+      when: inventory_hostname in plan.encryption.members
+      register: __searched
+
+    - name: Decide whether the objects are rewritten
+      ansible.builtin.set_fact:
+        __rewrites: "{{ plan.encryption.described | length > 0 and (plan.todo + old_values) | length > 0 }}"
+      vars:
+        old_values: "{{ plan.encryption.members | map('extract', hostvars, ['__searched', 'found']) | flatten }}"
+
+    - name: Say why the objects are rewritten although the keys stay
+      ansible.builtin.debug:
+        msg: "Plan: rewrite the objects and erase the old values from etcd's files, since on {{ inventory_hostname }} {{ __searched.found | first }}."
+      when: plan.todo | length == 0 and __searched.found | default([]) | length > 0
 
     - name: Check that all objects can be rewritten
       quorum.kubeadm.object_rewrite:
         resources: "{{ plan.encryption.resources }}"
         retired: "{{ plan.encryption.retired }}"
         dry_run: true
-      when: inventory_hostname == plan.primary and plan.todo | length > 0
+      when: inventory_hostname == plan.primary and __rewrites
 
 - name: Start the procedure
   ansible.builtin.import_playbook: begin.yml
   vars:
     procedure: rotate_encryption_key
+    todo: "{{ plan.todo + hostvars[plan.primary].__rewrites | ternary(plan.encryption.readable | list + plan.encryption.members, []) }}"
 
 # All control planes at the same time, and none a step ahead: it could write what the others cannot read.
 - name: Rotate the encryption key
-  hosts: "{{ groups['visited_control_planes'] | default([]) }}"
+  hosts: "{{ groups['visited_control_planes'] | default([]) | intersect(groups['control_planes'] | default([])) }}"
   gather_facts: false
   ignore_unreachable: true
   vars:
@@ -40,10 +61,9 @@
     plan: "{{ planned.plan }}"
     goes_on: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0 }}"
   tasks:
-    - name: Record the start time
-      ansible.builtin.set_fact:
-        visit_began: "{{ now().timestamp() }}"
-        visit_stage: work
+    - name: End the play if nodes only return to service
+      ansible.builtin.meta: end_play
+      when: not __rewrites
 
     - name: Add the new key for decryption
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
@@ -69,15 +89,12 @@
         layout: "{{ plan.encryption.described }}"
       when: goes_on
 
-    - name: Record the end time
-      ansible.builtin.set_fact:
-        visit_stage: done
-        visit_ended: "{{ now().timestamp() }}"
-
-    - name: Apply the rules after the rotation
-      ansible.builtin.import_tasks: tasks/maintenance/after_wave.yml
-      vars:
-        wave_hosts: "{{ ansible_play_hosts }}"
+- name: Erase the old values from one etcd member at a time
+  ansible.builtin.import_playbook: visits.yml
+  vars:
+    procedure: rotate_encryption_key
+    work: ../rotate_encryption_key/erase.yml
+    visit_keeps_probes: true
 
 - name: Finish the procedure
   ansible.builtin.import_playbook: end.yml
@@ -85,10 +102,31 @@
     procedure: rotate_encryption_key
 
 - name: Print the next steps
-  hosts: control_planes
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
   tasks:
+    # A member that falls behind gets the database of another, which may not have had its turn.
+    - name: Check that no old value has come back
+      quorum.kubeadm.etcd_old_values:
+        layout: "{{ plan.encryption.described }}"
+        prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
+      when: __rewrites and inventory_hostname in plan.encryption.members and not ansible_check_mode
+      register: __searched
+
+    - name: Fail if one has
+      ansible.builtin.fail:
+        msg: "{{ __searched.found | join('; ') }}. Run `ansible-playbook quorum.kubeadm.rotate_encryption_key` again."
+      when: __searched.found | default([]) | length > 0
+
+    - name: List the copies of etcd's data that keep old values
+      ansible.builtin.debug:
+        msg: "Earlier copies of etcd's data on {{ inventory_hostname }}: {{ __visit_erased.copies | join(', ') }}"
+      when: __visit_erased.copies | default([]) | length > 0
+
     - name: Print the next steps
       quorum.kubeadm.cluster_summary:
-        plan: "{{ planned.plan }}"
+        plan: "{{ plan }}"
       run_once: true

@@ -41,6 +41,10 @@ objects:
   description: The number of objects that were examined.
   returned: success
   type: int
+prefix:
+  description: What their keys begin with.
+  returned: success
+  type: str
 """
 
 from pathlib import Path
@@ -93,7 +97,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec={"layout": {"type": "dict", "default": {}}, "file": {"type": "path"}}, supports_check_mode=True)
     with failing(module):
         objects = check(module.params, module.warn)
-    module.exit_json(changed=False, objects=objects)
+    module.exit_json(changed=False, objects=objects, prefix=stored_objects.prefix_of(Path("/")))
 
 
 if __name__ == "__main__":

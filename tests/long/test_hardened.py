@@ -116,17 +116,29 @@ def revealing(lines):
     return [line[:300] for line in lines if re.search(SECRET, line)]
 
 
+PLANTED = "planted-before-the-encryption"
+
+
+def files_with_the_planted_value(node):
+    return node.shell(f"grep -rla {PLANTED} /var/lib/etcd/member || true").split()
+
+
 @pytest.mark.needs(nodes=NODES, reusable=True)
 def test_a_cluster_in_use_gets_the_profile_and_encryption(cluster):
     write_early_secret()
+    client.kubectl("create", "secret", "generic", "planted", f"--from-literal=word={PLANTED}")
+    client.kubectl("delete", "secret", "planted")
     assert audit(cluster)
     cluster.inventory.describe({"cluster_security_profile": "hardened"})
     cluster.refuses("reconfigure").says("cluster_security_profile: .*hardened.* cluster_encryption_keys")
 
     cluster.inventory.describe(HARDENED)
     assert_no_request_lost(cluster.run("reconfigure"))
+    assert all(map(files_with_the_planted_value, CONTROL_PLANES))
     assert_no_request_lost(cluster.run("rotate_encryption_key"))
     assert keys_in_use() == {"first"}
+    assert not any(map(files_with_the_planted_value, CONTROL_PLANES))
+    cluster.run("rotate_encryption_key").says("no node of this run needs")
     for node in CONTROL_PLANES:
         node.run("test", "-s", "/var/log/kubernetes/audit/audit.log")
     client.kubectl("logs", "--namespace=kube-system", "--tail=1", "kube-apiserver-cp2")

@@ -193,7 +193,9 @@ def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Pa
 def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_lease(tmp_path: Path, playbook: str, name: str, module: str) -> None:
     shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
     (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == name]
-    done = run(tmp_path, [{**play, "hosts": "workers"}, END], inventory([1]), playbook)
+    hosts = inventory([1])
+    hosts["all"]["vars"]["__rewrites"] = True
+    done = run(tmp_path, [{**play, "hosts": "workers"}, END], hosts, playbook)
     assert done.calls["1"] == [module], done.output
     assert_reported(done, [1])
 

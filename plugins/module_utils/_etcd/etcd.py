@@ -217,6 +217,15 @@ def read_members(ask: Ask, endpoints: Sequence[str]) -> list[Member]:
     return read()
 
 
+def compact(ask: Ask, url: str, revision: int | str) -> None:
+    """Drop the history before a revision. Each member does so in the background, and answers when it has finished, even if another one was asked first."""
+    try:
+        ask(f"{url}/v3/kv/compaction", {"revision": revision, "physical": True})
+    except EtcdError as error:
+        if "has been compacted" not in str(error):
+            raise
+
+
 def defragment(ask: Ask, endpoints: Sequence[str]) -> None:
     """Let the member at these endpoints write its database anew, without what is not in use. It answers nobody meanwhile, for seconds."""
     _first_answer(ask, endpoints[:1], "/v3/maintenance/defragment", {})

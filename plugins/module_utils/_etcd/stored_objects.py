@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import re
 from pathlib import Path
 from typing import Iterable, Iterator, NamedTuple
 
@@ -48,6 +50,11 @@ BUILT_IN = {
     ".storage.k8s.io": "csidrivers csinodes csistoragecapacities storageclasses volumeattachments volumeattributesclasses",
 }
 RESOURCES = {**RENAMED, **{name: name + group for group, names in BUILT_IN.items() for name in names.split()}}
+_NUMBER = rb"[\x80-\xff]{0,9}[\x00-\x7f]"
+# In protobuf, from the prefix on: the key; the fields up to the value, in a request of the WAL or in a revision of the database; and how a value begins,
+# encrypted or as protobuf, JSON or CBOR.
+_RECORD = rb"/([^\x00-\x1f]{1,600})(?:\x12|\x10%s\x18%s\x20%s\x2a)%s(k8s:enc:\w+:v\d:[^:\x00]{1,300}:|k8s\x00|\{\"|\xd9\xd9\xf7)" % ((_NUMBER,) * 4)
+CHUNK, OVERLAP = 2**24, 2**11
 
 
 class Findings(NamedTuple):
@@ -62,10 +69,14 @@ class Findings(NamedTuple):
     """The same, of resources that the API server does not encrypt: they may belong to another server that shares the prefix."""
 
 
+def prefix_of(root: Path) -> str:
+    return external.key_prefix(flag(text_of(root / API_SERVER_MANIFEST), "etcd-prefix"))
+
+
 def read_objects(root: Path) -> tuple[str, Iterator[tuple[str, bytes]]]:
     """Return the prefix of this host's API server and everything below it, read with that server's own endpoints and certificate."""
     manifest = text_of(root / API_SERVER_MANIFEST)
-    prefix, files = external.key_prefix(flag(manifest, "etcd-prefix")), {field: flag(manifest, name) for field, name in FILE_FLAGS.items()}
+    prefix, files = prefix_of(root), {field: flag(manifest, name) for field, name in FILE_FLAGS.items()}
     overrides = [one.partition("#")[2].split(";") for one in (flag(manifest, "etcd-servers-overrides") or "").split(",") if one]
     stores = dict.fromkeys(tuple(filter(None, urls)) for urls in [(flag(manifest, "etcd-servers") or "").split(","), *overrides])
     return prefix, (pair for urls in stores for pair in Reader(urls, lambda: external.client(files, root)).below(prefix))
@@ -117,3 +128,22 @@ def examine(prefix: str, objects: Iterable[tuple[str, bytes]], before: Layout, a
     if not is_cluster:
         raise EtcdError(f"the {count} keys below {prefix}/ do not include the namespace kube-system")
     return found._replace(read=count)
+
+
+def _records(file: Path, prefix: str) -> Iterator[tuple[str, bytes]]:
+    """The key of each record in a file of etcd, without the prefix, and the first hundred bytes or so of its value."""
+    record, data = re.compile(re.escape(prefix.encode()) + _RECORD), b""
+    with contextlib.suppress(FileNotFoundError), file.open("rb") as stream:  # etcd deletes files as it goes
+        while chunk := stream.read(CHUNK):
+            data = data[-OVERLAP:] + chunk
+            yield from ((one[1].decode(errors="replace"), data[one.start(2) : one.end(2) + 100]) for one in record.finditer(data))
+
+
+def old_value_in(file: Path, prefix: str, layout: Layout) -> str | None:
+    """Name a value in a file of etcd that the layout would encrypt, and that is stored otherwise: live, in the history, in a free page or in the WAL."""
+    writers = {name: providers[0] for name, providers in layout.items() if providers[0] != PLAIN}
+    groups = {name.partition(".")[2] for name in writers} - {""}
+    for path, value in _records(file, prefix):
+        if any(name in writers and not _reads(writers[name], value) for name in _resources(path, value, groups)):
+            return f"{prefix}/{path} ({_stored_with(value) if value.startswith(ENCRYPTED) else 'not encrypted'})"
+    return None

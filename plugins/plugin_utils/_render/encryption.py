@@ -49,6 +49,10 @@ class PlannedEncryption(TypedDict):
     """That of it which is not described any more."""
     described: Layout
     """Nothing else is left; empty where encryption is not described."""
+    encrypts: bool
+    """Whether anything is encrypted then."""
+    members: list[str]
+    """The hosts from whose etcd members the old values are erased."""
     unused: list[str]
     """The files of control planes that no API server is to read any more."""
 
@@ -82,6 +86,14 @@ def described(inputs: ClusterInputs) -> Layout:
         return Provider(kind=inputs.encryption_provider, name=key["name"], mark=mark(key["name"], key["secret"]))
 
     return {resource: _in_order([writer(resource), PLAIN]) for resource in inputs.encryption_resources}
+
+
+def encrypts(inputs: ClusterInputs) -> bool:
+    return any(providers[0] != PLAIN for providers in described(inputs).values())
+
+
+def erased_members(situation: Situation) -> list[str]:
+    return [host.host for host in situation.etcd_members] if encrypts(situation.inputs) else []
 
 
 def _in_order(providers: Iterable[Provider]) -> list[Provider]:
@@ -174,6 +186,8 @@ def planned(situation: Situation) -> PlannedEncryption:
         resources=list(every),
         retired=[resource for resource in every if resource not in wanted],
         described=wanted,
+        encrypts=encrypts(situation.inputs),
+        members=erased_members(situation),
         unused=[FILE] if members and not wanted else [],
     )
 

@@ -26,6 +26,9 @@ def check_rotation(situation: Situation) -> Iterator[Problem]:
             yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", RUN_REPAIR)
         elif host.found and (host.found["encryption"]["flag"] != FILE or host.found["encryption"]["layout"] is None):
             yield Problem(host.host, f"its API server does not read {FILE} yet", "run `ansible-playbook quorum.kubeadm.reconfigure` first")
+    for host in map(situation.hosts.__getitem__, encryption.erased_members(situation)):
+        if host.etcd_only and not host.in_run:
+            yield Problem(host.host, "is left out by --limit, and etcd's files there would keep the old values", "run without --limit")
     living, known = situation.request.cluster, [host.name for host in members]
     for node in living["nodes"] if living else ():
         if node["control_plane"] and node["name"] not in known:

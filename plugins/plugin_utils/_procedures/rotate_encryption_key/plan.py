@@ -9,28 +9,46 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, said, there, united
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, erased_members, said, there, united
 
 NAME = "rotate_encryption_key"
 REWRITE = "encryption_rewrite"
+EXTERNAL = (
+    "etcd is external, so old values, plain or under an earlier key, were not erased from its files and still get into new snapshots. "
+    'Its operator has to do that: see "Old values" in docs/configuration/encryption.md.'
+)
 SNAPSHOTS = "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys."
 
 
 def todo(situation: Situation) -> list[str]:
-    """All control planes, where one of them has something else than is described, or an earlier run was cut short."""
+    """All control planes and members of etcd, where one of them has something else than is described, or an earlier run was cut short."""
     wanted, members, lease = described(situation.inputs), there(situation), situation.lease
     cut_short = lease is not None and lease["procedure"] == NAME
     changes = any(made != wanted for made in members.values()) or cut_short or situation.said(REWRITE)
-    return list(members) if wanted and changes else []
+    return list(dict.fromkeys([*members, *erased_members(situation)])) if wanted and changes else []
 
 
 def summary(situation: Situation) -> list[str]:
     """What changes, as it is said before anything does."""
     wanted = described(situation.inputs) if todo(situation) else {}
     there_is = united(list(there(situation).values()))
-    return [
+    lines = [
         f"Plan: encrypt {resource} by {said(_of(wanted, resource)) or 'nothing'}; until now: {said(_of(there_is, resource)) or 'nothing'}."
         for resource in (_resources([wanted, there_is]) if wanted else ())
+    ]
+    if wanted and (members := erased_members(situation)):
+        lines.append(f"Plan: then erase the old values from etcd's files on {listed(members)}, by a compaction, a defragmentation and a new WAL.")
+    return lines
+
+
+def _old_values(situation: Situation) -> list[str]:
+    """Where values may still be that are plain, or under an earlier key."""
+    inputs, members = situation.inputs, erased_members(situation)
+    uploads = [f"the uploads in {inputs.snapshot_destination}"] if inputs.snapshot_destination else []
+    copies = listed([f"the archives in {inputs.snapshot_directory}", *uploads, "snapshots on the hosts", "copies of your own"])
+    return [
+        f"etcd's files on {listed(members)} have none of their values in plain text, or under an earlier key." if members else EXTERNAL,
+        f"Backups from before the encryption or a rotation keep the old values: {copies}. Replace those backups, or the secrets.",
     ]
 
 
@@ -54,4 +72,4 @@ def closing(situation: Situation) -> list[str]:
         lines.append(f"Nothing is encrypted by {listed(old)}. If that is to be the new key, write it first into cluster_encryption_keys, and run this again.")
     if inputs.encryption_kms_socket and inputs.encryption_provider != KMS:
         lines.append("Delete cluster_encryption_kms_socket, and run `ansible-playbook quorum.kubeadm.reconfigure`.")
-    return lines
+    return [*lines, *_old_values(situation)]

@@ -8,12 +8,16 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key import checks, plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import erased_members
 
 ROTATE_ENCRYPTION_KEY = Procedure(
     name=plan.NAME,
     playbook="quorum.kubeadm.rotate_encryption_key",
-    # It takes no node out of service, so others may be.
+    # A worker that is down must not keep a leaked key in use.
     aspects=WALKS - {"walking"} | {"encrypting"},
+    walks=True,
+    stops_proxy=False,
+    stops_api_server=lambda situation, host: host.host in erased_members(situation),
     words=(TAKEOVER, plan.REWRITE),
     switches=(plan.REWRITE,),
     checks=(check_words, checks.check_rotation),

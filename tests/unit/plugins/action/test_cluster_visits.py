@@ -74,12 +74,7 @@ def test_where_nothing_is_to_be_done_that_is_one_line(printed: list[str]) -> Non
     assert printed == ["Plan: no node of this run needs reboot."]
 
 
-def test_control_planes_that_get_another_key_do_not_take_turns(printed: list[str]) -> None:
-    run_action(cluster_visits, {"plan": PLAN, "procedure": "rotate_encryption_key", "todo": ["cp1", "cp2", "cp3"]})
-    assert printed == ["Plan: rotate_encryption_key works on cp3, cp1, cp2 at the same time, and takes none of them out of service."]
-
-
-@pytest.mark.parametrize(("procedure", "host", "announced"), [("reboot", "cp1", True), ("reboot", "cp2", False), ("rotate_encryption_key", "cp1", False)])
+@pytest.mark.parametrize(("procedure", "host", "announced"), [("reboot", "cp1", True), ("reboot", "cp2", False), ("change_endpoint", "cp1", False)])
 def test_the_outage_of_the_host_that_is_the_endpoint_is_announced(procedure, host, announced):
     arguments = {"plan": {**PLAN, "notes": {"cp1": "etcd leader, is the endpoint"}}, "procedure": procedure, "todo": [host]}
     assert run_action(cluster_visits, arguments)["lines"][-1].startswith("Downtime: cp1 is the endpoint") is announced

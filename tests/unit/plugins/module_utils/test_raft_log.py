@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import io
 import itertools
 import shutil
+import struct
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -88,3 +91,34 @@ def test_a_member_of_3_6_is_prepared_where_its_log_is(tmp_path, monkeypatch, tag
     monkeypatch.setattr(raft_log, "move_past_v2_entries", lambda _member, log, _url, _context: asked.append(log))
     raft_log.prepare_for_3_7(tmp_path)
     assert asked == ([tmp_path / wal] if wal else [])
+
+
+def segment(member: Path, number: int, index: int) -> io.BufferedWriter:
+    """Locked as etcd does it."""
+    file = (member / f"wal/{number:016x}-{index:016x}.wal").open("wb")
+    fcntl.fcntl(file, fcntl.F_OFD_SETLK, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0))
+    return file
+
+
+@pytest.mark.parametrize(("unlocked", "left"), [((0, 1), [2]), ((0,), [0, 1, 2]), ((0, 1, 2), [0, 1, 2])], ids=["released", "in use", "etcd is down"])
+def test_segments_are_deleted_only_when_a_running_member_has_released_them(member, monkeypatch, unlocked, left):
+    (member / "wal/from-3.5.wal").unlink()
+    segments, paths = [segment(member, 0, 0), segment(member, 1, 50)], []
+
+    def send(path):
+        paths.append(path)
+        if path == "/v3/kv/txn":
+            segments.append(segment(member, 2, 51))
+        else:
+            snapshot(member, 10000)
+            for number in unlocked:
+                segments[number].close()
+        return Answer(200, "{}")
+
+    serve(monkeypatch, send)
+    with pytest.raises(Refused, match="none was deleted") if len(left) > 1 else contextlib.nullcontext():
+        raft_log.drop_entries(50, member, member / "wal", URL, None, timeout=0.5)
+    assert list(dict.fromkeys(paths)) == ["/v3/kv/txn", "/v3/kv/deleterange"]
+    assert sorted(int(path.name[:16]) for path in (member / "wal").iterdir()) == left
+    for file in segments:
+        file.close()

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files, planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
+from . import test_external_etcd as apart
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request
 from .test_restoration import DEAD, SNAPSHOT, WORKING, restored
 
@@ -164,9 +165,20 @@ def test_a_run_that_was_killed_at_the_last_step_is_seen_to_its_end() -> None:
 
 
 def test_what_changes_is_said_before() -> None:
-    assert rotation(secrets("old", "identity"), inputs=keys(NEW, OLD))["summary"] == ["Plan: encrypt secrets by secretbox new; until now: secretbox old."]
-    assert rotation(PLAIN, inputs=keys(NEW))["summary"] == ["Plan: encrypt secrets by secretbox new; until now: nothing."]
+    assert rotation(secrets("old", "identity"), inputs=keys(NEW, OLD))["summary"] == [
+        "Plan: encrypt secrets by secretbox new; until now: secretbox old.",
+        "Plan: then erase the old values from etcd's files on cp1, cp2 and cp3, by a compaction, a defragmentation and a new WAL.",
+    ]
+    assert rotation(PLAIN, inputs=keys(NEW))["summary"][0] == "Plan: encrypt secrets by secretbox new; until now: nothing."
+    assert len(rotation(secrets("old", "identity"), inputs=keys(OLD, provider="identity"))["summary"]) == 1
     assert rotation(secrets("new", "identity"), inputs=keys(NEW))["summary"] == []
+
+
+OLD_VALUES = [
+    "etcd's files on cp1, cp2 and cp3 have none of their values in plain text, or under an earlier key.",
+    "Backups from before the encryption or a rotation keep the old values: the archives in /var/tmp/quorum-snapshots, snapshots on the hosts and copies of "
+    "your own. Replace those backups, or the secrets.",
+]
 
 
 def test_what_is_left_to_do_is_said_at_the_end() -> None:
@@ -174,6 +186,7 @@ def test_what_is_left_to_do_is_said_at_the_end() -> None:
         "Done: secrets are encrypted by secretbox new.",
         "Delete old from cluster_encryption_keys: nothing in etcd needs it. "
         "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys.",
+        *OLD_VALUES,
     ]
     assert rotation(secrets("old", "identity"), inputs=keys(OLD, provider="identity"))["closing"] == [
         "Done: nothing in etcd is encrypted.",
@@ -181,11 +194,32 @@ def test_what_is_left_to_do_is_said_at_the_end() -> None:
     ]
 
 
+def rotation_with(there: dict[str, Any], inputs: dict[str, Any], **differs: Any) -> Any:
+    for host in CONTROL_PLANES:
+        there["found"][host]["encryption"] = {"flag": FILE, "layout": PLAIN}
+    return apart.plan(**there, procedure="rotate_encryption_key", inputs={**inputs, **keys(NEW)}, **differs)
+
+
+def test_old_values_are_erased_on_dedicated_etcd_hosts() -> None:
+    made = rotation_with(apart.dedicated(), {})
+    assert made["encryption"]["members"] == list(apart.THREE) and set(made["todo"]) == {*CONTROL_PLANES, *apart.THREE}
+    assert [host for host, visit in made["visits"].items() if visit["proxies"]] == []
+    with pytest.raises(Refused, match="etcd3: is left out by --limit, and etcd's files there would keep the old values"):
+        rotation_with(apart.dedicated(), {}, run=[*SIX, "etcd1", "etcd2"])
+
+
+def test_an_external_etcd_is_said_to_keep_the_old_values() -> None:
+    made = rotation_with(apart.cluster_with(apart.THEIRS), apart.EXTERNAL, etcd=())
+    assert made["encryption"]["members"] == [] and len(made["summary"]) == 1
+    assert made["closing"][1].startswith("etcd is external, so old values, plain or under an earlier key, were not erased")
+
+
 def test_a_new_key_in_the_wrong_place_is_not_called_an_old_one() -> None:
     made = rotation(secrets("old", "identity"), inputs=keys(OLD, NEW))
     assert made["todo"] == [] and made["closing"] == [
         "Done: secrets are encrypted by secretbox old.",
         "Nothing is encrypted by new. If that is to be the new key, write it first into cluster_encryption_keys, and run this again.",
+        *OLD_VALUES,
     ]
 
 

@@ -1,0 +1,9 @@
+---
+- name: Erase the old values from etcd's files
+  quorum.kubeadm.etcd_old_values:
+    state: erased
+    layout: "{{ plan.encryption.described }}"
+    prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
+    moment: "{{ hostvars[plan.primary].__visit_noted.moment | default([]) }}"
+  when: plan.encryption.encrypts and inventory_hostname not in walk.visits.workers
+  register: __visit_erased
