@@ -58,7 +58,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import E
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, read
 
 SHOWN = 10
-RECOVERY = 'See "Objects whose key is gone" in docs/configuration/encryption.md'
+RECOVERY = "Run `ansible-playbook quorum.kubeadm.repair`, which gives the key back or deletes the objects"
 
 
 def _named(found: Mapping[str, list[str]]) -> str:
@@ -78,13 +78,13 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
         # Its present file is not understood, and may well have these keys.
         found = found._replace(needed={**found.needed, **found.unreadable}, unreadable={})
     if found.unknown:
-        warn(f"etcd has objects of other resources that are encrypted with {_named(found.unknown)}. This API server cannot read them. {RECOVERY}")
+        warn(f"etcd has objects of other resources that are encrypted with {_named(found.unknown)}. This API server cannot read them")
     if found.unreadable:
         raise Refused(f"the API server lacks the key of objects that etcd stores with {_named(found.unreadable)}. Do not restart it. {RECOVERY}")
     if found.needed:
         advice = (
             "Keep the key in the inventory, and run quorum.kubeadm.rotate_encryption_key again. If the API does not list an object, first install its "
-            "CustomResourceDefinition again, or delete it from etcd as docs/configuration/encryption.md shows"
+            "CustomResourceDefinition again, or delete it with `etcdctl del` (docs/operations/etcd.md)"
             if there["flag"] == FILE
             else "Keep that provider in the file, after the one that is to write, until `kubectl get RESOURCE -A -o json | kubectl replace -f -` has succeeded"
         )
