@@ -1196,7 +1196,7 @@ REFUSED = [
     ("name with underscore", {"workers": ("w_1",), "found": {"w_1": node("w1")}}, "w_1", "dashes and dots"),
     ("name with capitals", {"workers": ("W1",), "found": {"W1": node("w1")}}, "W1", "lower-case"),
     ("endpoint named like a node", {"inputs": {"cluster_endpoint_name": "cp1"}}, "cluster_endpoint_name", "write another name"),
-    ("two of a name", {"found": {"w2": worker("w2", node_name="w1"), "cp1": control_plane("cp1")}}, "w1 and w2", "same name w1"),
+    ("two of a name", {"found": {**{host: worker(host, node_name="w9") for host in ("w1", "w2")}, "cp1": control_plane("cp1")}}, "w1 and w2", "same name w9"),
     # Addresses and networks.
     (
         "same address",

@@ -1238,7 +1238,9 @@ def test_a_containerd_that_the_bundle_does_not_have(monkeypatch: pytest.MonkeyPa
 CLUSTERS = "".join(f"- cluster:\n    server: https://{name}:6443\n  name: {name}\n" for name in ("a", "b"))
 
 
-@pytest.mark.parametrize(("text", "words"), [("", ""), (CLUSTERS.partition("- cluster:\n    server: https://b")[0], ""), (CLUSTERS, "has several clusters")])
+@pytest.mark.parametrize(
+    ("text", "words"), [("", ""), (CLUSTERS.partition("- cluster:\n    server: https://b")[0], "for https://a:6443"), (CLUSTERS, "has several clusters")]
+)
 def test_a_kubeconfig_is_not_written_over_others(tmp_path: Path, text: str, words: str) -> None:
     """The file that kubectl reads by default may hold the access to many clusters."""
     (tmp_path / "config").write_text(text, encoding="utf-8")
