@@ -11,6 +11,7 @@ import shutil
 import tempfile
 import time
 import uuid
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import Sequence
 
@@ -192,7 +193,9 @@ def _stage(own: member.Local, runner: Runner, root: Path) -> None:
     shutil.rmtree(own.staged, ignore_errors=True)
     _require_room(own, own.database.stat().st_size)
     with etcdutl.etcdutl(image(text_of(root / ETCD_MANIFEST)) or "", runner, root) as program:
-        etcdutl.restore(program, own.database, own.staged, etcdutl.Place(own.name, own.peer_url, f"repaired-{uuid.uuid4().hex}"), runner, hashed=False)
+        place = etcdutl.Place(own.name, own.peer_url, f"repaired-{uuid.uuid4().hex}")
+        bump = etcdutl.least_bump(etcd_snapshot.revision(own.database), datetime.now(timezone.utc))
+        etcdutl.restore(program, own.database, own.staged, place, runner, hashed=False, bump=bump)
     # With kubeadm's RootlessControlPlane, etcd has a user of its own.
     status = own.database.stat()
     for path in own.staged.rglob("*"):
