@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, address, kernel, machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, address, checkpoints, kernel, machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import reader as etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import corefile
@@ -24,6 +24,7 @@ READERS: dict[str, Callable[[Path, bool], Any]] = {
     "activity": activity.read,
     "address": address.read,
     "corefile": corefile.read,
+    "checkpoint": checkpoints.read,
     "etcd": etcd.read,
     "kernel": kernel.read,
     "machine": machine.read,

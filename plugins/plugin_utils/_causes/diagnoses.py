@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import (
     activity,
     address,
     authorities,
+    checkpoints,
     cloud_controller,
     dead_workers,
     dns_and_api,
@@ -27,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 # Within a rank, causes keep this order: machine, address, files, etcd, objects.
 DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     machine.diagnose,
+    checkpoints.diagnose,
     activity.diagnose,
     address.diagnose,
     authorities.diagnose,

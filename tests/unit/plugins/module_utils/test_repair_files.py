@@ -443,8 +443,8 @@ def test_a_restarted_api_server_has_to_answer_like_the_others(tmp_path, monkeypa
 
 def test_the_kubelet_is_restarted_for_a_stopped_component_and_a_second_cause_is_reported(tmp_path, monkeypatch):
     write(tmp_path / SCHEDULER, "")
-    write(tmp_path / CONFIG, "healthzPort: 0\n")
     (tmp_path / "proc").mkdir()
+    monkeypatch.setattr(restarts.kubelet, "wait_up", lambda timeout, runner, root: None)
     monkeypatch.setattr(restarts, "READY", 0)
     monkeypatch.setattr(restarts, "STARTS", 0)
     commands = []
