@@ -230,9 +230,10 @@ class Remedy:
         if name == KUBELET_CONF:
             made = {file: self._with_rotation(text) for file, text in made.items()}
             made = made if path in made else {}
+        former = text_of(path)
         self._install(made)
         if name == "admin.conf":
-            update_copies(self.root)
+            update_copies(self.root, former=former)
 
     def _with_names(self, name: str, old: str) -> Mapping[str, Any]:
         """Return the ClusterConfiguration for a serving certificate. Names that the CA may not sign are left out, unless clients connect by them."""
