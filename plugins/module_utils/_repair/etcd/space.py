@@ -30,15 +30,6 @@ OTHERS = 60
 PROOF = {"key": base64.b64encode(b"/quorum.kubeadm/write-test").decode()}
 
 
-def _compact(ask: etcd.Ask, url: str, revision: str) -> None:
-    """Each member compacts in the background, and answers when it has finished, even if another one was asked first."""
-    try:
-        ask(f"{url}/v3/kv/compaction", {"revision": revision, "physical": True})
-    except etcd.EtcdError as error:
-        if "has been compacted" not in str(error):
-            raise
-
-
 def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
     """Compact, defragment the members that answer, clear the alarm and write. Raise Refused if live data fills etcd; return a warning if it nearly does."""
     ask, patiently = etcd.asker(root, 10), etcd.patient(etcd.asker(root, timeout))
@@ -47,7 +38,7 @@ def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
     voters = [url for one in etcd.list_members(patiently, [own.client_url]) if not one["learner"] for url in one["client_urls"][:1]]
     urls = sorted((url for url in voters if member.agreed_members(ask, url)), key=lambda url: etcd.status(patiently, [url])["leader"])
     for url in urls:
-        _compact(patiently, url, revision)
+        etcd.compact(patiently, url, revision)
         etcd.defragment(patiently, [url])
         wait_until(lambda: member.agreed_members(ask, own.client_url), Deadline(30), 0.2)
     statuses = [etcd.status(patiently, [url]) for url in {own.client_url, *urls}]
