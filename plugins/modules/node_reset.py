@@ -37,6 +37,11 @@ options:
     type: list
     elements: path
     default: []
+  handed_over:
+    description: Whether the backups and copies that stay will be moved to another host. No warning then names them.
+    type: bool
+    default: false
+    version_added: 0.25.0
   timeout:
     description: Seconds that an API server may take to leave. After that it is ended with its connections.
     type: float
@@ -96,14 +101,16 @@ def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
     if params["state"] == "stopped":
         cleaning.leave(params["timeout"])
         return {"changed": bool(cleaning.changes), "changes": cleaning.changes, "proxies": served}
-    if notice := cleaning.keep_static_pods():
+    if (notice := cleaning.keep_static_pods()) and not params.get("handed_over"):
         # With the host's name, since Ansible prints equal warnings once.
         warn(f"{socket.gethostname()}: {notice}")
     is_node = node_remains.has_node(root) and not check_mode
     # Whoever looks at the host after this was killed takes it for what it is.
     with unfinished("join", root) if is_node else contextlib.nullcontext():
         cleaning.proxies()
-        if notice := cleaning.credentials():
+        if (notice := cleaning.credentials()) and not params.get("handed_over"):
+            warn(f"{socket.gethostname()}: {notice}")
+        if notice := cleaning.kubeconfigs():
             warn(f"{socket.gethostname()}: {notice}")
         cleaning.kubernetes()
         cleaning.network(params["pod_subnets"])
@@ -120,6 +127,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["stopped", "clean"], "default": "clean"},
             "pod_subnets": {"type": "list", "elements": "str", "default": []},
             "files": {"type": "list", "elements": "path", "default": []},
+            "handed_over": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 30},
         },
         supports_check_mode=True,

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import json
+import secrets
 import time
 
 import pytest
@@ -12,7 +14,7 @@ from harness import client, machines, wording
 from harness.checks import assert_no_request_lost, assert_service_answered, totals
 from harness.commands import report
 from harness.lab import BALANCED, add_balancer
-from harness.machines import CP1, CP2, CP3, NODES, W1, W3, Machine
+from harness.machines import CP1, CP2, CP3, NODES, W1, W2, W3, Machine
 
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 
@@ -20,6 +22,19 @@ NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address":
 def traces_of_pods(node):
     files = node.shell('for directory in /etc/cni/net.d /var/lib/kubelet; do if [ -e "$directory" ]; then find "$directory" -type f; fi; done')
     return (node.run("ip", "-brief", "route", "show", "proto", "112") + files).splitlines()
+
+
+def files_with(machine, value):
+    """Not among the images' packed layers, which never change."""
+    skipped = "--exclude-dir=io.containerd.content.v1.content"
+    return machine.shell(f'grep -rlsF -D skip {skipped} -e "$1" /etc /home /root /run /tmp /var || true', value, seconds=240).splitlines()
+
+
+def state_of(node):
+    """A cordon would leave an event, and a drain other pods."""
+    events = client.get("events", f"--field-selector=involvedObject.name={node.name},reason=NodeNotSchedulable")["items"]
+    pods = client.get("pods", "--all-namespaces", f"--field-selector=spec.nodeName={node.name},status.phase=Running")["items"]
+    return client.get("node", node.name)["spec"], [event.get("count") for event in events], {pod["metadata"]["uid"] for pod in pods}
 
 
 def proxies_that_know(control_plane):
@@ -55,6 +70,39 @@ def test_the_first_control_plane_and_a_worker_leave_and_join_again(cluster):
     cluster.run("site").says("^  cp1  +joined as a control plane$")
     assert {node: node.booted_at() for node in boots} == boots
     cluster.run("verify")
+
+
+@pytest.mark.needs(reusable=True)
+def test_a_clone_is_wiped_alone_and_a_control_plane_keeps_no_secret(cluster):
+    value = secrets.token_hex(16)
+    client.kubectl("create", "secret", "generic", "planted", f"--from-literal=VALUE={value}")
+    image = client.get("--namespace=kube-system", "daemonset", "kube-proxy")["spec"]["template"]["spec"]["containers"][0]["image"]
+    container = {"name": "planted", "image": image, "command": ["kube-proxy", "--version"], "envFrom": [{"secretRef": {"name": "planted"}}]}
+    spec = {"nodeName": CP3.name, "restartPolicy": "Never", "containers": [container]}
+    client.kubectl("create", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "planted"}, "spec": spec}))
+    client.kubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=90s", "pod/planted")
+    CP3.shell("mkdir -p /var/lib/quorum.kubeadm/snapshots && cp /var/lib/etcd/member/snap/db /var/lib/quorum.kubeadm/snapshots/etcd-20270101T000000Z.db")
+    CP3.shell("mkdir -p /home/deploy/.kube && cp /etc/kubernetes/admin.conf /home/deploy/.kube/lab")
+    key = CP3.shell("awk '/client-key-data/ {print $2}' /etc/kubernetes/admin.conf").strip()
+    had = files_with(CP3, value)
+    report(*had)
+    assert {"etcd-20270101T000000Z.db", "meta.db"} <= {path.rpartition("/")[2] for path in had}
+
+    cluster.run("remove_node", remove="cp3,w3")
+    assert files_with(CP3, value) == files_with(CP3, key) == []
+    assert CP1.shell('tar xzOf /var/lib/quorum.kubeadm/removed-nodes/cp3-*.tar.gz | grep -acF "$1"', value).strip() != "0"
+    client.kubectl("delete", "--ignore-not-found", "secret/planted", "pod/planted")
+
+    files = W2.shell("cd / && tar c etc/kubernetes var/lib/kubelet/pki var/lib/kubelet/*.yaml var/lib/kubelet/kubeadm-flags.env | base64")
+    W3.shell("base64 --decode | tar x -C /", stdin=files)
+    before = state_of(W2)
+    cluster.refuses("site").says("w3: is a copy of w2.*remove_node.* -e remove=w3")
+    cluster.run("remove_node", remove="w3").says("is a copy of w2, which is left alone")
+    assert state_of(W2) == before and not W3.exists("/etc/kubernetes/kubelet.conf")
+
+    cluster.run("site").says("^  cp3  +joined as a control plane$")
+    assert client.readiness() == {node.name: "True" for node in NODES}
+    CP1.shell("rm -r /var/lib/quorum.kubeadm/removed-nodes")
 
 
 @pytest.mark.needs()

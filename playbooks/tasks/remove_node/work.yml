@@ -65,3 +65,8 @@
         address: "{{ leaving.dead | ternary('', leaving.address) }}"
       delegate_to: "{{ visit.serving }}"
       register: __visit_forgotten
+
+    # Last: if this fails, the cluster is whole without the node.
+    - name: Move the cluster's secrets off the machine
+      ansible.builtin.include_tasks: leftovers.yml
+      when: not leaving.dead

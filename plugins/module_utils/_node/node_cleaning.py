@@ -15,13 +15,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies, remove_logins
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
 
@@ -106,11 +107,20 @@ class Cleaning:
         names = _some(f"/{file.relative_to(source)}" for source, found in copies.items() for file in found)
         return f"the reset removes your own static pods and files ({names}), and keeps a copy in {kept}" if names else ""
 
+    def kubeconfigs(self) -> str:
+        """Remove the administrator's kubeconfigs from home directories; return a notice of other logins to the cluster there, empty without any."""
+        is_own = Storage(self._root).is_own
+        # They are known by a file that kubeadm removes.
+        copies = list(filter(is_own, find_copies(self._root, every=True)))
+        for copy in copies:
+            self._change(f"remove {copy}", copy.unlink)
+        removed, kept = remove_logins(self._root, node_remains.own_authorities(self._root), is_own, self._check_mode)
+        self.changes += [f"remove {path}" for path in removed if path not in copies]
+        names = _some(str(path) for path in kept if path not in copies)
+        return f"kubeconfigs with a login to the cluster stay, since they are personal, have other logins too, or are shared ({names})" if names else ""
+
     def kubernetes(self) -> None:
         """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""
-        # They are known by a file that kubeadm removes.
-        for copy in find_copies(self._root, every=True):
-            self._change(f"remove {copy}", copy.unlink)
         if node_remains.has_node(self._root):
             self._change("run kubeadm reset", reset, self._run, configured_cri_socket(self._root) or REGISTRATION["criSocket"], True, self._root)
         self.stop(node_remains.KUBELET)

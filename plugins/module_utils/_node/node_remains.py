@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kubeconfig_copies
@@ -43,6 +44,9 @@ KUBELET_DATA = "var/lib/kubelet"
 ENDPOINT_RECORD = "var/lib/quorum.kubeadm/endpoint-change.json"
 # A reset removes the first as a whole, and of the second only what the table says.
 STATE, STORE = "var/lib/quorum-kubeadm", "var/lib/quorum.kubeadm"
+# What the machines that have left had of the cluster, and such an archive on its way.
+HANDED_OVER, IN_TRANSIT = f"{STORE}/removed-nodes", f"{STORE}/leaving.tar.gz"
+POD_LOGS = ("var/log/pods", "var/log/containers", "var/log/calico")
 FORWARDER_SETTINGS = (f"{SYSTEMD}/haproxy.service.d/quorum-forwarder.conf", "etc/haproxy/forwarder.nft", "etc/haproxy/forwarder.cfg")
 
 
@@ -77,6 +81,7 @@ STORED = {
         Stored(f"{STATE}/api-health/client.pem {STATE}/answers-before-visit.json", "credentials for checks of the API server", secret=True),
         Stored(f"{UPLOAD_SETTINGS} {STATE}/snapshot-uploads/staging", "the bucket's login, the archive being uploaded", "one archive", secret=True),
         Stored("root/.kube/.config.quorum etc/haproxy/.trial-????????", "temporary copies", "one for each killed run", secret=True),
+        Stored(IN_TRANSIT, "the files of a leaving machine on their way", "one archive", secret=True),
         Stored(STAGED, "keys and data of a restore under way", "one snapshot", secret=True),
         Stored(f"{BEGUN} {RECORD} {ENDPOINT_RECORD}", "records of an unfinished restore or change of the endpoint"),
         Stored("run/quorum.kubeadm.repair run/quorum.kubeadm.repaired", "lock and pending restarts of a repair"),
@@ -114,8 +119,10 @@ STORED = {
         # Not conf.d, where others have written theirs.
         Stored("etc/containerd/config.toml etc/crictl.yaml", "configuration of containerd, and of crictl unless it is yours"),
         Stored("etc/containerd/proxy.env etc/containerd/certs.d", "containerd's HTTP proxy and registry mirrors", secret=True),
-        Stored("etc/apt/sources.list.d/kubernetes.sources etc/apt/keyrings/kubernetes.asc etc/yum.repos.d/kubernetes.repo", "Kubernetes' repository"),
-        Stored("etc/apt/sources.list.d/containerd.sources etc/apt/keyrings/containerd.asc etc/yum.repos.d/containerd.repo", "containerd's repository"),
+        Stored("etc/apt/sources.list.d/kubernetes.sources etc/apt/keyrings/kubernetes.asc", "Kubernetes' repository"),
+        Stored("etc/apt/sources.list.d/containerd.sources etc/apt/keyrings/containerd.asc", "containerd's repository"),
+        Stored("etc/yum.repos.d/kubernetes.repo etc/yum.repos.d/containerd.repo", "the same for DNF, with their logins", secret=True),
+        Stored("etc/apt/auth.conf.d/quorum-kubeadm-kubernetes.conf etc/apt/auth.conf.d/quorum-kubeadm-containerd.conf", "their logins for APT", secret=True),
         Stored("var/lib/containerd", "images, containers and their environment", "the kubelet's garbage collection", secret=True),
     ),
     "boot": (
@@ -126,16 +133,18 @@ STORED = {
         Stored("run/containerd", "state of containers", "the node's pods", secret=True),
         Stored("run/netns run/nri run/xtables.lock run/haproxy* run/keepalived* run/vrrp.pid", "namespaces, sockets and process IDs", "the node's pods"),
     ),
+    # From a machine that leaves a living cluster, the secret rows below /var go too: see leftovers/search.py.
     "owner": (
         Stored(f"{STORE}/snapshots", "snapshots of etcd", "`timer-*`: `cluster_snapshot_keep`; [those of upgrades](#snapshots-of-upgrades)", secret=True),
         Stored(KEPT, "what a restore replaced", "**grows** by etcd's data and `/etc/kubernetes` with each restore", secret=True),
         Stored(f"{STORE}/removed-static-pods", "your static pods, what they mount, your files of the kubelet", "**grows** with each reset", secret=True),
         Stored(f"{STORE}/backups", "[replaced files](../configuration/manual-changes.md)", "**grows** by a small file for each content", secret=True),
+        Stored(HANDED_OVER, "[the files of removed machines](../operations/nodes.md#what-the-machine-keeps)", "**grows** with each removal", secret=True),
         Stored(f"{STORE}/checksums", "tell the collection's files from your edits", "four for each file"),
         Stored(f"{STORE}-programs", "programs without packages that an upgrade replaced", "the first version, and the last two"),
         Stored("var/cache/quorum.kubeadm-packages", "packages of a bundle", "until their installation succeeds"),
         Stored("usr/local/.helm-*", "a temporary Helm, while it runs", "one for each killed run"),
-        Stored("var/log/pods var/log/containers var/log/calico", "logs of pods and of Calico's CNI plugin", "their writers' rotation"),
+        Stored(" ".join(POD_LOGS), "logs of pods and of Calico's CNI plugin", "their writers' rotation", secret=True),
         Stored("var/log/kubernetes/audit", "the audit log", "11 files of 100 MB, 30 days", secret=True),
         Stored("etc/apt/apt.conf.d/99quorum-kubeadm-proxy etc/dnf/dnf.conf", "the package manager's HTTP proxy, which the host may still need", secret=True),
         Stored(f"etc/fstab {SYSTEMD}/swap.target {SYSTEMD}/zram*.service {SYSTEMD}/dphys-swapfile.service", "swap stays off: commented lines, masked units"),
@@ -235,18 +244,25 @@ def files_of_pod_network(root: Path) -> list[Path]:
     return _found(root, [*_lease_directories(root), *POD_NETWORK_FILES])
 
 
-def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
+def files(root: Path, given: Sequence[str] = ()) -> list[Path]:
     """Return the files and directories that go, those given among them."""
     of_proxies = [path for unit in own_proxies(root) for path in PROXIES[unit]]
     patterns = [*FILES, *(path.lstrip("/") for path in given), *of_proxies]
+    # The other API servers may read the same file.
+    shared = [path for path in _found(root, (path.lstrip("/") for path in given)) if not Storage(root).is_own(path)]
     # What a killed write has left is as secret as its target.
     temporary = [str(path.parent / atomic.HIDDEN.format(path.name)) for path in map(Path, patterns) if path.name != "**"]
-    return [*files_of_pod_network(root), *_found(root, [*temporary, *patterns])]
+    return [*files_of_pod_network(root), *(path for path in _found(root, [*temporary, *patterns]) if path not in shared)]
 
 
 def backup_directory(root: Path) -> Path:
     """Return where the backups of replaced files are."""
     return root / backups.DIRECTORY.relative_to("/") / backups.BACKUPS
+
+
+def own_authorities(root: Path) -> str:
+    """Return the CAs that the host's cluster has or had."""
+    return "\n".join(text_of(located(root, path)) for path in (CA_CERTIFICATE, RETIRED))
 
 
 def backed_up_credentials(root: Path) -> list[Path]:
@@ -260,7 +276,7 @@ def backed_up_credentials(root: Path) -> list[Path]:
     # A backup has the path that links lead to.
     places = [PKI, *(glob.escape(str(path.relative_to(root))) for path in (pki, pki.resolve()) if path.is_relative_to(root))]
     own = backups_of(pattern.replace(PKI, place) for pattern in OWN_SECRETS for place in places)
-    authorities = "\n".join(text_of(located(root, path)) for path in (CA_CERTIFICATE, RETIRED))
+    authorities = own_authorities(root)
     copies = [path for path in backups_of(kubeconfig_copies.PLACES) if kubeconfig_copies.is_only_for(text_of(path), authorities)]
     # The rest of what the collection keeps there is its own too.
     others = [path for path in backups_of([f"{STATE}/**/*"]) if _may_be_secret(path)]

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
 
 LEAF = 2
+NO_PAGE = 2**64 - 1
 # What parsing raises if a page is damaged, or if a running member has used it again meanwhile.
 MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
 
@@ -24,8 +25,8 @@ class Pages:
         self._file = file
         magic, _version, self._size = self._numbers(16, "=III")
         self._size = self._size if magic == MAGIC else os.sysconf("SC_PAGESIZE")
-        metas = [self._numbers(page + 16, "=I12xQ16xQQ") for page in (0, self._size)]
-        self.transaction, self._root, pages = max((number, root, pages) for magic, root, pages, number in metas if magic == MAGIC)
+        metas = [self._numbers(page + 16, "=I12xQ8xQQQ") for page in (0, self._size)]
+        self.transaction, self._root, self._free, pages = max((number, root, free, pages) for magic, root, free, pages, number in metas if magic == MAGIC)
         self.length = pages * self._size
 
     def read(self, place: int, length: int, limit: int = 4096) -> bytes:
@@ -45,6 +46,32 @@ class Pages:
             else:
                 start, key, value = self._numbers(element + 4, "=III")
                 yield self.read(element + start, key), element + start + key, value
+
+    def _extent(self, page: int) -> range:
+        (overflow,) = self._numbers(page * self._size + 12, "=I")
+        if (page + overflow) * self._size >= self.length:
+            raise ValueError
+        return range(page, page + overflow + 1)
+
+    def _tree(self, page: int) -> Iterator[int]:
+        place = page * self._size
+        flags, count = self._numbers(place + 8, "=HH")
+        if flags not in (BRANCH, LEAF):
+            raise ValueError
+        yield from self._extent(page)
+        for element in range(place + 16, place + 16 * (count + 1), 16):
+            if flags == BRANCH:
+                yield from self._tree(self._numbers(element + 8, "=Q")[0])
+                continue
+            is_bucket, start, key = self._numbers(element, "=III")
+            # A bucket without a page of its own has no buckets in it.
+            if is_bucket & 1 and (below := self._numbers(element + start + key, "=Q")[0]):
+                yield from self._tree(below)
+
+    def unused(self) -> list[tuple[int, int]]:
+        """The place and the length of each page that the transaction does not lead to. The list of free pages is optional, and so not read."""
+        used = {0, 1, *self._tree(self._root), *(self._extent(self._free) if self._free != NO_PAGE else ())}
+        return [(page * self._size, self._size) for page in range(os.fstat(self._file.fileno()).st_size // self._size) if page not in used]
 
     def bucket(self, name: bytes, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
         """Each key, with the place and the length of its value. A step of -1 begins with the last."""

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
@@ -21,6 +21,8 @@ class PlannedLeaving(TypedDict):
     dead: bool
     addresses: list[str]
     address: str
+    audit_log: NotRequired[str]
+    """On a control plane, the file that the owner's own flag names."""
 
 
 def known_members(situation: Situation) -> Sequence[Member]:

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
@@ -48,13 +49,24 @@ def in_order(situation: Situation) -> list[Host]:
     return sorted(situation.leaving, key=lambda host: walk.index(host.host))
 
 
+def _audit_log(api_server: Mapping[str, Any]) -> str:
+    """Where the host has the file of the flag."""
+    logs = [PurePosixPath(flag["value"]) for flag in api_server.get("extraArgs", ()) if flag["name"] == "audit-log-path"]
+    volumes = sorted(api_server.get("extraVolumes", ()), key=lambda volume: -len(volume["mountPath"]))
+    found = (one["hostPath"] / log.relative_to(one["mountPath"]) for log in logs for one in volumes if log.is_relative_to(one["mountPath"]))
+    return str(next(found, ""))
+
+
 def planned(host: Host, situation: Situation) -> PlannedLeaving:
     """What the tasks are told of a node that leaves."""
     nodes = situation.request.cluster["nodes"] if situation.request.cluster else []
     taken = {str(other.address) for other in situation.hosts.values()}
     known = [address for node in nodes if node["name"] == host.name for address in node["addresses"]]
     addresses = [address for address in dict.fromkeys([*([str(host.address)] if host.address else []), *known]) if address not in taken]
-    return PlannedLeaving(dead=host.found is None, addresses=addresses, address=(addresses or [""])[0])
+    leaving = PlannedLeaving(dead=host.found is None, addresses=addresses, address=(addresses or [""])[0])
+    if host.control_plane and (log := _audit_log(situation.inputs.kubeadm_config.get("apiServer") or {})):
+        leaving["audit_log"] = log
+    return leaving
 
 
 def changes_endpoint(situation: Situation) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import HANDED_OVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
@@ -17,7 +18,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.removal import in_order, rests
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
 
 CLEAN_LATER = "To clean it later, put it into the inventory, and run this again"
 
@@ -39,27 +39,27 @@ def notes(situation: Situation) -> dict[str, str]:
 
 
 def summary(situation: Situation) -> list[str]:
-    """What becomes of etcd, as it is said before anything changes."""
+    """What becomes of the machines' files and of etcd, as it is said before anything changes."""
     after = list(rests(known_members(situation), in_order(situation)))[-1:]
     tolerated = {rest.voters: tolerated_failures(rest.voters) for rest in after}
-    return [
+    living = _listed(host for host in in_order(situation) if host.found)
+    moved = f"Plan: snapshots, the audit log, backups of files and logins move from {living} to {situation.course.primary}; logs of pods are deleted."
+    return [moved] * bool(living) + [
         f"Plan: without {', '.join(rest.without)}, etcd has {rest.voters - len(rest.sick)} healthy of {rest.voters} voters, and tolerates "
         f"{tolerated[rest.voters] or 'no'} failure{'s' if tolerated[rest.voters] > 1 else ''}."
         for rest in after
     ]
 
 
-def kept_on_machines(situation: Situation, control_planes: bool, etcd_hosts: bool = False) -> str:
-    """What stays on machines that are cleaned, by whether there are control planes or dedicated etcd hosts among them."""
-    programs = [] if situation.said("remove_packages") else ["containerd with its images", "the programs of Kubernetes"]
-    logs = f"logs in /var/log/pods{f' and {AUDIT_LOGS}' if situation.inputs.audit_log and control_planes else ''}"
-    return ", ".join([*programs, logs, *(["snapshots of etcd"] if control_planes or etcd_hosts else [])])
+def kept_software(situation: Situation) -> list[str]:
+    """What stays of it on machines that are cleaned."""
+    return [] if situation.said("remove_packages") else ["containerd with its images", "the programs of Kubernetes"]
 
 
 def closing(situation: Situation) -> list[str]:
     """What is said at the end of a run that took nodes out of their cluster."""
     inputs, leaving = situation.inputs, in_order(situation)
-    kept = kept_on_machines(situation, any(host.control_plane for host in leaving), any(host.etcd_only for host in leaving))
+    kept = ", ".join(kept_software(situation))
     if not leaving:
         # The run that was killed has said nothing, and nobody knows any more what the node was.
         names = ", ".join(situation.request.removed)
@@ -86,7 +86,8 @@ def closing(situation: Situation) -> list[str]:
         ("delete from the load balancer", backends, ", ".join(backends)),
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),
         ("update proxies and firewalls", situation.with_old_endpoint, "by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`"),
-        (f"kept on {_listed(cleaned)}", cleaned, kept),
+        (f"kept on {_listed(cleaned)}", cleaned and kept, kept),
+        ("moved, if there were any", cleaned, f"snapshots, the audit log and backups, to /{HANDED_OVER} on {situation.course.primary}"),
         ("local volumes", volumes, f"{', '.join(volumes)}: the files stay on the machine, and the pods are Pending until you delete the claims"),
         ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. {CLEAN_LATER}"),
     ]

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.summary import kept_on_machines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.summary import kept_software
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
 
 
 def closing(situation: Situation) -> list[str]:
-    inputs, kept = situation.inputs, kept_on_machines(situation, control_planes=True)
+    inputs = situation.inputs
+    kept = ", ".join([*kept_software(situation), f"logs in /var/log/pods{f' and {AUDIT_LOGS}' if inputs.audit_log else ''}", "snapshots of etcd"])
     left = [host.host for host in situation.hosts.values() if not host.in_run]
     rows = [
         (["kept"], kept),

@@ -156,6 +156,7 @@ def test_check_mode_tells_the_same_and_changes_nothing(machine: Machine) -> None
 
 
 def test_a_copy_of_an_older_kubeconfig_is_written_by_the_next_run(machine: Machine) -> None:
+    machine.renew("admin.conf", days=5)
     older = (machine.root / "etc/kubernetes/admin.conf").read_text()
     machine.certificates()
     machine.write("home/deploy/.kube/config", older)
@@ -163,6 +164,14 @@ def test_a_copy_of_an_older_kubeconfig_is_written_by_the_next_run(machine: Machi
     outcome = machine.certificates()
     assert (outcome["changed"], outcome["copies"]) == (True, [str(machine.root / "home/deploy/.kube/config")])
     assert "api.example.org" in (machine.root / "home/other/.kube/config").read_text()
+
+
+def test_a_copy_that_has_expired_with_the_kubeconfig_is_renewed_with_it(machine: Machine) -> None:
+    admin = machine.root / "etc/kubernetes/admin.conf"
+    for user, days in (("gone", -1.5), ("deploy", -1)):
+        machine.renew("admin.conf", days=days)  # type: ignore[arg-type]
+        machine.write(f"home/{user}/.kube/config", admin.read_text())
+    assert machine.certificates()["copies"] == [str(machine.root / "home/deploy/.kube/config")]
 
 
 def test_the_kubelets_certificates_that_have_expired(machine: Machine) -> None:

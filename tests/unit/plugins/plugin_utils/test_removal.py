@@ -75,7 +75,10 @@ def test_the_plan_is_that_of_the_cluster_without_them() -> None:
         "returns": False,
     }
     assert made["leaving"] == {"cp1": {"dead": False, "addresses": ["198.18.64.11"], "address": "198.18.64.11"}}
-    assert made["summary"] == ["Plan: without cp1, etcd has 2 healthy of 2 voters, and tolerates no failure."]
+    assert made["summary"] == [
+        "Plan: snapshots, the audit log, backups of files and logins move from cp1 to cp2; logs of pods are deleted.",
+        "Plan: without cp1, etcd has 2 healthy of 2 voters, and tolerates no failure.",
+    ]
 
 
 def test_an_old_endpoint_that_still_serves_is_left_as_it_is():
@@ -92,11 +95,12 @@ def test_firewalls_are_written_again_unless_that_would_close_an_old_endpoint(kin
 
 def test_a_worker_changes_nothing_for_the_endpoint() -> None:
     made = removing("w2")
-    assert made["todo"] == ["w2"] and not made["endpoint_changes"] and made["summary"] == []
+    assert made["todo"] == ["w2"] and not made["endpoint_changes"] and len(made["summary"]) == 1
     assert made["closing"] == [
         "Done: w2 left the cluster kubernetes.",
         "  delete from the inventory  w2, or the next `ansible-playbook quorum.kubeadm.site` lets it join again",
-        "  kept on w2                 containerd with its images, the programs of Kubernetes, logs in /var/log/pods",
+        "  kept on w2                 containerd with its images, the programs of Kubernetes",
+        "  moved, if there were any   snapshots, the audit log and backups, to /var/lib/quorum.kubeadm/removed-nodes on cp1",
     ]
 
 
@@ -185,12 +189,14 @@ def test_a_balancer_that_is_not_ours_is_named_its_backend(kind: str) -> None:
 
 def test_programs_that_go_too_are_not_said_to_stay() -> None:
     made = removing("w2", words={"remove": "w2", "remove_packages": "yes"})
-    assert made["closing"][2] == "  kept on w2                 logs in /var/log/pods"
+    assert not any("kept on" in line for line in made["closing"])
 
 
-@pytest.mark.parametrize(("host", "stays"), [("cp3", True), ("w2", False)])
-def test_what_was_audited_stays_where_it_was(host: str, stays: bool) -> None:
-    assert any("/var/log/kubernetes/audit" in line for line in removing(host, inputs={"cluster_audit_log": True})["closing"]) is stays
+@pytest.mark.parametrize(("host", "log"), [("cp3", "/srv/audit/api.log"), ("w2", None)])
+def test_the_owners_audit_log_is_found_by_its_volume(host: str, log: str | None) -> None:
+    volume = {"name": "audit", "hostPath": "/srv/audit", "mountPath": "/logs"}
+    config = {"apiServer": {"extraArgs": [{"name": "audit-log-path", "value": "/logs/api.log"}], "extraVolumes": [volume]}}
+    assert removing(host, inputs={"cluster_kubeadm_config": config})["leaving"][host].get("audit_log") == log
 
 
 def test_another_machine_that_is_down_and_excluded_keeps_nobody_from_leaving() -> None:
@@ -300,7 +306,7 @@ def test_who_may_not_leave(name: Any, differs: dict[str, Any], problem: str) -> 
 
 
 def test_two_control_planes_of_three_that_are_well_may_leave() -> None:
-    assert removing("cp2,cp3")["summary"] == ["Plan: without cp2, cp3, etcd has 1 healthy of 1 voters, and tolerates no failure."]
+    assert removing("cp2,cp3")["summary"][1:] == ["Plan: without cp2, cp3, etcd has 1 healthy of 1 voters, and tolerates no failure."]
 
 
 def test_a_dead_node_may_leave_whatever_else_is_not_ready() -> None:

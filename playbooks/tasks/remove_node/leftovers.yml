@@ -1,0 +1,36 @@
+---
+# The machine keeps no secret of the cluster. It may have the only copy of a snapshot, a log or a file, so a control plane gets these first.
+- name: Ask a control plane what it can keep
+  quorum.kubeadm.node_leftovers:
+    step: offer
+  delegate_to: "{{ plan.primary }}"
+  register: __visit_offered
+
+- name: Pack the machine's snapshots, audit log and backups
+  quorum.kubeadm.node_leftovers:
+    step: pack
+    offer: "{{ __visit_offered.offer }}"
+    audit_log: "{{ leaving.audit_log | default(omit) }}"
+  register: __visit_packed
+
+- name: Transfer them
+  ansible.builtin.include_tasks: transfer.yml
+  loop: "{{ range(__visit_packed.parts | default(0)) | list }}"
+  loop_control:
+    loop_var: __part
+
+- name: Store them on the control plane
+  quorum.kubeadm.node_leftovers:
+    step: accept
+    name: "{{ inventory_hostname }}"
+    checksum: "{{ __visit_packed.checksum }}"
+  delegate_to: "{{ plan.primary }}"
+  when: __visit_packed.parts > 0
+  register: __visit_accepted
+
+- name: Delete the cluster's secrets from the machine
+  quorum.kubeadm.node_leftovers:
+    step: delete
+    audit_log: "{{ leaving.audit_log | default(omit) }}"
+  when: __visit_packed.parts == 0 or __visit_accepted.path is defined
+  register: __visit_deleted

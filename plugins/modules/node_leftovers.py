@@ -1,0 +1,151 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Move the cluster's secrets off a machine that has left it."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_leftovers
+short_description: Move the secrets of a cluster off a machine that has left it
+version_added: 0.25.0
+author: Quorum contributors (@quorum)
+description:
+  - After M(quorum.kubeadm.node_reset), a machine still has etcd snapshots, the audit log, what a restore has replaced, backups of files, and logins of
+    registries, repositories and HTTP proxies. These steps move them to a host that stays, in an archive that M(quorum.kubeadm.file_part) transfers.
+  - Logs of pods, and the environment of former containers in containerd's database, are only deleted. containerd restarts for that.
+  - Files on network file systems and bind mounts stay, because other hosts may use them. A warning names their places.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  step:
+    description: In their order. V(offer) and V(accept) run on the host that stays, V(pack) and V(delete) on the one that leaves.
+    type: str
+    choices: [offer, pack, accept, delete]
+    required: true
+  offer:
+    description: For V(pack), what V(offer) has returned.
+    type: dict
+    default: {}
+  audit_log:
+    description: For V(pack) and V(delete), the audit log if it is not in the collection's directory.
+    type: str
+    default: ""
+  name:
+    description: For V(accept), the machine that leaves.
+    type: str
+  checksum:
+    description: For V(accept), what V(pack) has returned.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Pack what the machine has of the cluster
+  quorum.kubeadm.node_leftovers:
+    step: pack
+    offer: "{{ offered.offer }}"
+"""
+
+RETURN = r"""
+offer:
+  description: The bytes that the host has C(room) for, and its scheduled C(snapshots).
+  returned: with O(step=offer)
+  type: dict
+path:
+  description: The archive. Until it is accepted, it has the same path on both hosts.
+  returned: with O(step=pack) and O(step=accept), if there is one
+  type: str
+parts:
+  description: The number of the archive's parts; 0 without one.
+  returned: with O(step=pack)
+  type: int
+checksum:
+  description: The archive's SHA-256.
+  returned: with O(step=pack), if there is one
+  type: str
+"""
+
+import socket
+from pathlib import Path
+from typing import Any, Callable, Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers import archive, containerd, search
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import IN_TRANSIT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
+
+
+def _pack(params: Mapping[str, Any], check_mode: bool, root: Path) -> dict[str, Any]:
+    offer = params["offer"]
+    files = search.find(root, offer["snapshots"], params["audit_log"]).valuable
+    if not files or check_mode:
+        return {"changed": bool(files), "parts": 0}
+    largest = ", ".join(str(file) for file in sorted(files, key=lambda file: -file.lstat().st_size)[:3])
+    advice = f"Copy or delete what you can on {socket.gethostname()}, such as {largest}, and run the same command again"
+    try:
+        path = archive.pack(files, root)
+    except OSError as error:
+        raise Refused(f"its snapshots, logs and backups cannot be packed: {error}. {advice}") from None
+    size = path.stat().st_size
+    if size > offer["room"]:
+        path.unlink()
+        raise Refused(f"its snapshots, logs and backups take {size >> 20} MiB, and the host that would keep them has room for {offer['room'] >> 20}. {advice}")
+    return {"changed": True, "path": str(path), "parts": -(-size // PART), "checksum": archive.checksum(path)}
+
+
+def _delete(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path, warn: Callable[[str], None]) -> dict[str, Any]:
+    found, dnf = search.find(root, audit_log=params["audit_log"]), root / package_proxy.DNF
+    files = [*found.valuable, *found.disposable, *root.glob(IN_TRANSIT)]
+    without_proxy = package_proxy.dnf_text(text_if_readable(dnf), "")
+    has_login = text_if_readable(dnf).count("proxy_password=") > without_proxy.count("proxy_password=")
+    if found.shared:
+        warn(f"{socket.gethostname()}: the files in {', '.join(map(str, found.shared))} stay, since other hosts may use that storage; unmount it there")
+    if not check_mode:
+        # First: a repeated run knows by the files that this is left to do.
+        if files:
+            containerd.forget_containers(runner, root)
+        for file in files:
+            file.unlink(missing_ok=True)
+        if has_login:
+            atomic.rewrite(dnf, without_proxy)
+    return {"changed": bool(files) or has_login}
+
+
+def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path, warn: Callable[[str], None]) -> dict[str, Any]:
+    """Do one step."""
+    if params["step"] == "offer":
+        return {"changed": False, "offer": {"room": archive.room(root), "snapshots": search.scheduled_snapshots(root)}}
+    if params["step"] == "pack":
+        return _pack(params, check_mode, root)
+    if params["step"] == "delete":
+        return _delete(params, check_mode, runner, root, warn)
+    return {"changed": True} if check_mode else {"changed": True, "path": str(archive.accept(params["name"], params["checksum"], root))}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "step": {"type": "str", "choices": ["offer", "pack", "accept", "delete"], "required": True},
+            "offer": {"type": "dict", "default": {}},
+            "audit_log": {"type": "str", "default": ""},
+            "name": {"type": "str"},
+            "checksum": {"type": "str"},
+        },
+        required_if=[("step", "accept", ("name", "checksum"))],
+        supports_check_mode=True,
+    )
+    with failing(module):
+        module.exit_json(**work(module.params, module.check_mode, run, Path("/"), module.warn))
+
+
+if __name__ == "__main__":
+    main()
