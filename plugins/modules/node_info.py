@@ -565,7 +565,7 @@ node:
           server for since it was started, each a list of group, version, resource and the release that removes it. C(metrics_problem) says why
           they are not known.
         - C(kubelet_flags), the names of the running kubelet's flags that an upgrade leaves as they are.
-        - C(referring_pods), the manifests of static pods that refer to API objects.
+        - C(referring_pods), the manifests of static pods that refer to API objects; and C(selinux), whether that is enabled.
         - C(previous), for each version that this control plane was upgraded to, the one before; and C(snapshots), the paths of those that upgrades took first.
       type: dict
       sample:
@@ -935,7 +935,7 @@ def node(
         "resolved": meant.result() if meant else None,
         "snapshots": read_scheduled(runner, root),
         "renewal": read_renewal(runner, root),
-        "uploads": read_uploads(runner, root),
+        "uploads": read_uploads(runner, root, thorough),
         "orderly_shutdown": (root / "etc/systemd/system/quorum-shutdown.service").exists(),
         "exposes_metrics": (root / METRICS_UNIT.lstrip("/")).exists(),
         "snapshot": find(root, snapshot) if snapshot else None,

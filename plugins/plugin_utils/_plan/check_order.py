@@ -57,6 +57,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.p
     check_pod_network,
     check_pools,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.pod_security_checks import check_pod_security_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import (
     check_charts,
     check_pod_network_hosts,
@@ -162,6 +163,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_kubelet_certificates),
     ("building", check_kubeadm_patches),
     ("building", check_files),
+    ("building", check_pod_security_file),
     ("building", check_own_authorities),
     ("building", machine_checks.check_named_files),
     ("building", etcd_checks.check_client_files),
