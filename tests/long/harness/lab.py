@@ -107,8 +107,6 @@ class Lab:
 
     def provide(self, cluster, needs):
         guests.destroy()
-        # The next cluster may have another endpoint.
-        KUBECONFIG.unlink(missing_ok=True)
         now = identity()
         left = json.loads(self.record.read_text()) if self.record.exists() else {}
         left = left if now and left.get("identity") == now else {}
@@ -151,6 +149,8 @@ class Lab:
     def clear(self):
         self.remove_containers()
         guests.destroy()
+        # The next cluster may have another endpoint.
+        KUBECONFIG.unlink(missing_ok=True)
 
     def remove_containers(self):
         if self.running:

@@ -156,9 +156,9 @@ def test_check_mode_tells_the_same_and_changes_nothing(machine: Machine) -> None
 
 
 def test_a_copy_of_an_older_kubeconfig_is_written_by_the_next_run(machine: Machine) -> None:
-    machine.renew("admin.conf", days=5)
-    older = (machine.root / "etc/kubernetes/admin.conf").read_text()
     machine.certificates()
+    older = (machine.root / "etc/kubernetes/admin.conf").read_text()
+    machine.certificates("all")
     machine.write("home/deploy/.kube/config", older)
     machine.write("home/other/.kube/config", older.replace("api.lab.test", "api.example.org"))
     outcome = machine.certificates()
@@ -171,7 +171,7 @@ def test_a_copy_that_has_expired_with_the_kubeconfig_is_renewed_with_it(machine:
     for user, days in (("gone", -1.5), ("deploy", -1)):
         machine.renew("admin.conf", days=days)  # type: ignore[arg-type]
         machine.write(f"home/{user}/.kube/config", admin.read_text())
-    assert machine.certificates()["copies"] == [str(machine.root / "home/deploy/.kube/config")]
+    assert machine.certificates()["copies"] == [str(machine.root / home / ".kube/config") for home in ("root", "home/deploy")]
 
 
 def test_the_kubelets_certificates_that_have_expired(machine: Machine) -> None:
