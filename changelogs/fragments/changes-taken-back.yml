@@ -9,6 +9,7 @@ bugfixes:
   - >-
     reconfigure - the kubelet and the static pods count as up only when their processes stay, and a node whose kubelet has changed only when it starts a test
     pod. One answer of ``/healthz`` was enough, so ``cpuManagerPolicy: static`` left a kubelet down without its old files.
+  - reconfigure - a control plane gets its old settings back if no controller manager keeps the lead with the new ones.
   - site - a node that starts no test pod after a change of containerd gets the old configuration back, and the run stops there.
   - site - HAProxy, keepalived and the collection's services get their old files back if they do not stay up after a change.
   - upgrade - the run stops at a worker, or a control plane with a new containerd, that no longer starts a test pod.

@@ -131,10 +131,12 @@ from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, drop_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet_server, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison, controllers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     ARGUMENTS,
@@ -188,6 +190,13 @@ def try_api_server(change: Change, root: Path, warn: Callable[[str], object]) ->
         warn(f"The new settings were not tried in a second API server first: {why}.")
 
 
+def check_work(change: Change, root: Path) -> None:
+    """Raise NotUp unless the components that are up also do their work."""
+    comparison.check(root)
+    if static_pods.CONTROLLER_MANAGER in change.components:
+        controllers.wait_for_leader(local_kubectl(Deadline(controllers.PATIENCE), root), root)
+
+
 def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, runner: Runner, root: Path = ROOT, warn: Callable[[str], object] = str) -> Outcome:
     """Make the change."""
     outdated = static_pods.outdated(root)
@@ -203,7 +212,7 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
                 back_off.clear(outdated, runner, root)
                 last_check.wait_until_spare(root)
             before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
-            started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change, params.get("state") != "tried")
+            started = Trial(runner, PATIENCE, root, before, partial(check_work, change, root)).run(change, params.get("state") != "tried")
         if params.get("forget_answers"):
             comparison.forget(root)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))

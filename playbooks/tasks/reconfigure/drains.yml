@@ -7,5 +7,9 @@
     cluster: "{{ living.cluster }}"
     online: true
     drained: "{{ changes.drained }}"
+    # Unlike the first plan's, this play has no hosts that are only proxies.
+    run_hosts: >-
+      {{ ansible_play_hosts_all + groups.proxies | default([]) | map('extract', hostvars)
+         | selectattr('found', 'defined') | map(attribute='inventory_hostname') | list }}
   run_once: true
   register: planned

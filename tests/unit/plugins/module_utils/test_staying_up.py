@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import NotAdmitted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import trial_pod
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import controllers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.modules import config_files, containerd_trial
 
@@ -115,6 +116,29 @@ def test_a_static_pod_has_to_keep_its_process(tmp_path, monkeypatch, exits, stay
     else:
         with pytest.raises(static_pods.NotUp, match="kube-scheduler starts, but does not stay up"):
             static_pods.wait_steady(5, tmp_path, sleep)
+
+
+def wait_for_leader(root, monkeypatch, *looks):
+    """Each look is this node's process, and the seconds at which the Lease was acquired and renewed. Returns those that were not needed."""
+    left, now = list(looks), [looks[0]]
+
+    def kubectl(_argv, _stdin, _seconds):
+        now[0] = left.pop(0) if left else now[0]
+        acquired, renewed = (f"2027-01-08T10:00:{second:02}.000000Z" for second in now[0][1:])
+        return Result(0, json.dumps({"spec": {"holderIdentity": "cp", "acquireTime": acquired, "renewTime": renewed}}), "")
+
+    monkeypatch.setattr(static_pods, "pids", lambda component, root: [now[0][0]])
+    controllers.wait_for_leader(Kubectl("admin.conf", Deadline(0.5), kubectl), root, lambda _seconds: None)
+    return left
+
+
+def test_a_controller_manager_has_to_keep_the_lead(tmp_path, monkeypatch):
+    assert wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 0, 22), (7, 0, 24)) == [(7, 0, 24)]
+    assert wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 0, 20), (7, 35, 35), (7, 35, 37), (7, 35, 41)) == []
+    with pytest.raises(static_pods.NotUp, match="no controller manager keeps the lead"):
+        wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 35, 35), (7, 50, 51))
+    with pytest.raises(static_pods.NotUp, match="it has exited during the election"):
+        wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 35, 35), (8, 50, 58))
 
 
 class Cluster:
