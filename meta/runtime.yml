@@ -64,11 +64,13 @@ plugin_routing:
     repair_objects: *on_host
     repair_taint: *on_host
     kubelet_bootstrap: *on_host
+    kubelet_checkpoint: *on_host
     lost_node: *on_host
     maintenance_gate: *on_host
     manifest_edits_info: *on_host
     node_address: *on_host
     node_info: *on_host
+    node_leftovers: *on_host
     node_marks: *on_host
     node_registration: *on_host
     node_reset: *on_host

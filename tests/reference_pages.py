@@ -93,7 +93,7 @@ REMOVERS = {
     "Removed by a reboot": (("boot",), "These are in memory."),
     "Removed by you": (
         ("owner",),
-        "A reset keeps these. From `backups` and `replaced`, it deletes only [the cluster's credentials](secrets.md). Further packages that the collection\n"
+        "`reset` keeps these, without [the cluster's credentials](secrets.md). `remove_node` moves or deletes the secret ones. Packages that the collection\n"
         "has installed stay too, such as nftables, age and rclone, and so does the SELinux boolean `haproxy_connect_any`.",
     ),
 }

@@ -161,7 +161,7 @@ def snapshots(root: Path, runner: Runner = _run) -> Iterator[Sample]:
     timer = root / "etc/systemd/system" / scheduled_snapshots.TIMER
     if timer.exists():
         local = scheduled_snapshots.read_scheduled(runner, root)
-        yield from _snapshot_samples("local", local["last"], scheduled_snapshots.next_due(timer, local["last"], runner), local["failed"])
+        yield from _snapshot_samples("local", local["last"], local.get("due"), local["failed"])
     uploads = status.read_uploads(runner, root)
     if uploads["installed"]:
         yield from _snapshot_samples("uploaded", uploads["last"], uploads["due"], bool(uploads["problem"]))

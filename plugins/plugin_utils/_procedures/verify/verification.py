@@ -94,12 +94,17 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         ),
     ],
     _snapshots: [
-        Line("etcd's snapshots are taken on schedule", fails="a timer does not run, or its last snapshot failed", only_if="`cluster_snapshot_schedule` is set"),
+        Line(
+            "etcd's snapshots are taken on schedule",
+            fails="a timer does not run, or a snapshot failed or is overdue",
+            warns="a host has none yet",
+            only_if="`cluster_snapshot_schedule` is set",
+        ),
     ],
     _uploads: [
         Line(
             "Archives are uploaded on schedule",
-            fails="a timer does not run, the last upload failed, or an archive is overdue",
+            fails="a timer does not run, an upload failed or is overdue, or a directory is in memory or not shared",
             warns="none has been uploaded yet",
             only_if="`cluster_snapshot_destination` is set",
         ),
