@@ -67,7 +67,9 @@ def degraded(cluster: Cluster) -> Iterator[None]:
     with in_use.applied(workloads()):
         wait_for("the pods on w1", lambda: len(running_on_w1()) == 6, seconds=90)
         for name in client.names("pods", HERE, "--selector=app=frail")[:2]:
-            client.kubectl("patch", "pod", name, HERE, "--subresource=status", "--patch", json.dumps({"status": {"conditions": [{"type": GATE, "status": "True"}]}}))
+            client.kubectl(
+                "patch", "pod", name, HERE, "--subresource=status", "--patch", json.dumps({"status": {"conditions": [{"type": GATE, "status": "True"}]}})
+            )
         wait_for("two ready pods", lambda: ready() == 2, seconds=60)
         yield
 

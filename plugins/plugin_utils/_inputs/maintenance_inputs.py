@@ -32,7 +32,9 @@ def _urls(value: list[str]) -> Iterator[Fault]:
 class MaintenanceInputs:
     """Drains, gates, hooks and measured URLs."""
 
-    drain_job_timeout: int = option(60, "Time in seconds that a drain gives the running pods of Jobs to finish before it evicts those that are retried.", check=_not_negative)
+    drain_job_timeout: int = option(
+        60, "Time in seconds that a drain gives the running pods of Jobs to finish before it evicts those that are retried.", check=_not_negative
+    )
     drain_replace_first: bool = option(
         False, "Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that."
     )

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import ADVICE, APPROVER_TELLS, EXPIRED, UNREADABLE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import APPROVER_TELLS, EXPIRED, RENEW, ROTATE, UNREADABLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import SETTLED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import ALARMS, NEARLY_FULL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, NOT_CHECKED, ByHost, Check, Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import CONTROL_PLANE_LISTENERS, CONTROL_PLANE_TAINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
+
+ADVICE = {RENEW: False, ROTATE: True}
 
 __all__ = [
     "ADVICE",

@@ -48,7 +48,12 @@ def test_the_first_issuer_to_expire_counts_and_no_other_ca_of_the_file(tmp_path:
 
 
 def test_files_that_the_api_servers_flags_name(tmp_path: Path) -> None:
-    flags = ("etcd-certfile=/srv/client.crt", "etcd-cafile=/srv/ca.crt", "oidc-ca-file=/srv/broken.crt", "tls-sni-cert-key=/srv/sni.crt,/srv/sni.key:a.example.org")
+    flags = (
+        "etcd-certfile=/srv/client.crt",
+        "etcd-cafile=/srv/ca.crt",
+        "oidc-ca-file=/srv/broken.crt",
+        "tls-sni-cert-key=/srv/sni.crt,/srv/sni.key:a.example.org",
+    )
     files = {
         "srv/client.crt": Issued("client", ROOT, days=(-1, 5)).chain,
         "srv/ca.crt": EXPIRED.certificate + ROOT.certificate,

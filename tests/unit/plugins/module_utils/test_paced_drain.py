@@ -343,12 +343,15 @@ def test_an_operator_that_replaces_nothing_keeps_its_last_pod():
 
 
 @pytest.mark.parametrize(
-    ("settings", "names"), [({}, "one pinned recreated"), ({"replace_first": True}, "pinned recreated"), ({"interrupted": ["Deployment shop/pinned"]}, "one recreated")]
+    ("settings", "names"),
+    [({}, "one pinned recreated"), ({"replace_first": True}, "pinned recreated"), ({"interrupted": ["Deployment shop/pinned"]}, "one recreated")],
 )
 def test_outages_that_no_pace_avoids_are_known_before_the_first_change(settings, names):
     world = degraded("w2 w1", 1)
     world.crashing = False
-    world.app("one", "w1").app("recreated", "w1", rolling="Recreate").app("pinned", "w1 w1", **PINNED).app("two", "w1 w1").app("far", "w2").app("job", "w1", "Job")
+    world.app("one", "w1").app("recreated", "w1", rolling="Recreate").app("pinned", "w1 w1", **PINNED).app("two", "w1 w1").app("far", "w2").app(
+        "job", "w1", "Job"
+    )
     assert world.module(**settings).unannounced() == [f"Deployment shop/{name}" for name in names.split()]
     assert not world.nodes["w1"]["spec"] and not any(world.evicted.values())
 

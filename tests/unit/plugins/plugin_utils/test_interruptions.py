@@ -111,7 +111,9 @@ def test_a_job_without_a_retry_is_announced_and_without_a_drain_refused(procedur
     drained, skipped, given_up = (plan(**asked(procedure, **words)) for words in ({}, {"skip_drain": "yes"}, {"skip_drain": "yes", "fail_jobs": "yes"}))
     doomed = found([ONCE])
     assert "the run stops if they outlast" in lines(doomed, drained)[1] and not problems(doomed, drained)
-    assert [(one.subject, one.wrong) for one in problems(doomed, skipped)] == [("Job shop/once", "would fail for good when w1 stops: backoffLimit: 0 leaves no retry")]
+    assert [(one.subject, one.wrong) for one in problems(doomed, skipped)] == [
+        ("Job shop/once", "would fail for good when w1 stops: backoffLimit: 0 leaves no retry")
+    ]
     assert lines(doomed, given_up)[1] == "  Jobs that fail for good (fail_jobs):" and not problems(doomed, given_up)
 
 
