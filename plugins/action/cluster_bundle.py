@@ -41,7 +41,7 @@ class ActionModule(cluster_plan.ActionModule):
             if problems := [*filter(matters, of_inputs), *problems_of(situation)]:
                 raise RefusedPlan(problems, request.procedure)
             with tempfile.TemporaryDirectory(dir=constants.DEFAULT_LOCAL_TMP) as scratch:
-                maker = Maker(situation, Path(scratch), display.display, bool(self._task.check_mode))
+                maker = Maker(situation, Path(scratch), display.display, bool(self._task.check_mode), task_vars.get("ansible_inventory_sources", ()))
                 try:
                     return maker.make()
                 finally:
