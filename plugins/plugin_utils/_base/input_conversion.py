@@ -37,7 +37,7 @@ def to_int(value: Any) -> Any:
 
 
 def to_float(value: Any) -> Any:
-    is_number = isinstance(value, str) and re.fullmatch(r"[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)", value.strip())
+    is_number = isinstance(value, str) and re.fullmatch(r"[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)", value.strip())
     return float(value) if is_number else value
 
 

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import LABEL_NAME, TAINT_EFFECTS, is_kubelets_label
 
 CONTROL_PLANE_TAINT = {"key": CONTROL_PLANE_LABEL, "effect": "NoSchedule"}
@@ -71,7 +72,7 @@ def taint_faults(value: Sequence[str]) -> Iterator[Fault]:
         if _OF_CONDITIONS.fullmatch(key):
             yield f"has {key}, which Kubernetes sets itself", "leave it out"
     kinds = [taint_kind(text) for text in value]
-    for kind in dict.fromkeys(kind for kind in kinds if kinds.count(kind) > 1):
+    for kind in repeated(kinds):
         yield f"has {kind} more than once", "write it once; a key has one value for each effect"
 
 

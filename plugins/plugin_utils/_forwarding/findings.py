@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import Forwarder
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import ForwardedPort, Forwarding, is_configured
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import ForwardedPort, Forwarding, configured
 
 SITE = "run `ansible-playbook quorum.kubeadm.site`"
 NAMED = 5
@@ -57,7 +57,7 @@ def warnings(wanted: Forwarding | None, forwarders: Mapping[str, Forwarder]) -> 
         host
         for host, there in forwarders.items()
         if (there["max_connections"], len(there["ports"])) != (wanted["max_connections"], len(wanted["ports"]))
-        or not all(is_configured(port, wanted["addresses"], there) for port in wanted["ports"])
+        or len(list(configured(wanted["ports"], wanted["addresses"], there))) < len(wanted["ports"])
     ]
     if differing:
         yield f"they differ from the inventory on {listed(differing)}: {SITE}"

@@ -5,10 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import indexed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -19,11 +20,11 @@ WARNING = (
 )
 
 
-def _item(port: Mapping[str, Any], situation: Situation) -> dict[str, Any] | None:
+def _item(port: Mapping[str, Any], given: Sequence[dict[str, Any]], situation: Situation) -> dict[str, Any] | None:
     """The inventory's item if it describes this port of a proxy, else one that does. A misspelt group must not cost a port its backends."""
     leaving = [host.host for host in situation.leaving]
     known = {*groups(situation), *situation.inventory.control_planes, *situation.inventory.workers, *leaving}
-    for item in (one for one in situation.inputs.forwarded_ports if one["port"] == port["port"]):
+    for item in given:
         if not port["backends"] or (known.issuperset(item["nodes"]) and all(item[key] == port[key] for key in SETTINGS)):
             return item
     nodes = [host.host for host in (*situation.nodes, *situation.leaving) if host.name in port["backends"]]
@@ -46,9 +47,10 @@ def as_the_proxies_have_it(situation: Situation) -> tuple[Situation, list[str]]:
     there = next((one for one in found if one["ports"]), None)
     kept = inputs if found else replace(inputs, forwarded_ports=[])
     if there:
+        given = indexed(inputs.forwarded_ports, lambda item: item["port"])
         kept = replace(
             inputs,
-            forwarded_ports=[item for port in there["ports"] if (item := _item(port, situation))],
+            forwarded_ports=[item for port in there["ports"] if (item := _item(port, given.get(port["port"], ()), situation))],
             forwarded_addresses=there["own_addresses"],
             forwarded_max_connections=there["max_connections"] or inputs.forwarded_max_connections,
         )

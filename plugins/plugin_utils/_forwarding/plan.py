@@ -5,10 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import Forwarder
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import indexed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -102,11 +103,14 @@ def forwarding(situation: Situation) -> Forwarding | None:
     )
 
 
-def is_configured(port: ForwardedPort, at: Sequence[str], there: Forwarder) -> bool:
-    """Whether a proxy's file has a port as planned. It may have an old virtual IP too, and without backends it does not show their settings."""
-    wanted = {**port, "backends": {one["name"]: one["address"] for one in port["backends"]}}
-    keys = list(wanted) if port["backends"] else ["port", "backends"]
-    return set(at) <= set(there["addresses"]) and any(all(one[key] == wanted[key] for key in keys) for one in there["ports"])
+def configured(ports: Sequence[ForwardedPort], at: Sequence[str], there: Forwarder) -> Iterator[int]:
+    """The ports that a proxy's file has as planned. It may have an old virtual IP too, and without backends it does not show their settings."""
+    in_file = indexed(there["ports"] if set(at) <= set(there["addresses"]) else (), lambda one: one["port"])
+    for port in ports:
+        wanted = {**port, "backends": {one["name"]: one["address"] for one in port["backends"]}}
+        keys = list(wanted) if port["backends"] else ["backends"]
+        if any(all(one[key] == wanted[key] for key in keys) for one in in_file.get(port["port"], ())):
+            yield port["port"]
 
 
 def summary_rows(situation: Situation) -> list[tuple[list[str], str]]:
@@ -114,8 +118,9 @@ def summary_rows(situation: Situation) -> list[tuple[list[str], str]]:
     wanted, rows = forwarding(situation), []
     found = [there for proxy in situation.proxies if proxy.found and (there := proxy.found.get("forwarder"))]
     ports = wanted["ports"] if wanted else []
+    unchanged = {number for there in found for number in configured(ports, addresses(situation), there)}
     for port in ports:
-        if not any(is_configured(port, addresses(situation), there) for there in found):
+        if port["port"] not in unchanged:
             nodes = abridged([one["host"] for one in port["backends"]], 5) or "no node yet"
             rows.append(([f"port {port['port']}"], f"is forwarded from {listed(addresses(situation))} to port {port['target_port']} of {nodes}"))
     gone = {one["port"] for there in found for one in there["ports"]} - {port["port"] for port in ports}

@@ -15,7 +15,7 @@ from typing import Any, Callable, NamedTuple
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped, excess
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, LINE, SMALLER, TOO_LONG, clipped, excess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls import logins
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS, text_excess, to_choice, without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault, Kind, duration_advice, shown, texts
@@ -43,7 +43,7 @@ class Oversized(Untemplated):
 
     @property
     def fault(self) -> Fault:
-        return self.error, SMALLER
+        return self.error, "make it shorter" if self.error == TOO_LONG else SMALLER
 
 
 def normalized(definition: Field[Any], value: Any) -> Any:
@@ -59,6 +59,8 @@ def normalized(definition: Field[Any], value: Any) -> Any:
         # Playbooks read these past the plan, so whatever takes one has to know its spelling too.
         return spelling(value) if spelling else value
     converted = to_choice(value, choices) if choices else CONVERSIONS[str(definition.type)](value)
+    if wrong := excess(converted) or (definition.type in ("str", "list[str]") and any(len(text) > LINE for text in texts(converted)) and TOO_LONG):
+        return Oversized(wrong)
     converted = spelling(converted) if spelling else converted
     # YAML reads 10:30 as 630. Where a number makes no valid text, the refusal has to say that it was read as a number.
     check, has_number = definition.metadata["check"], any(isinstance(item, int) for item in (value if isinstance(value, list) else [value]))

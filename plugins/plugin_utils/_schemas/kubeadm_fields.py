@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Union
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import durations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
@@ -351,7 +352,7 @@ def _list(where: str, value: Any, expected: ListOf, document: str = V1BETA4) -> 
         if missing:
             yield f"has {where}[{position}] without {' and '.join(missing)}", f"write {', '.join(expected.needed)}"
     names = [item["name"] for item in value if "name" in expected.needed and "name" in item]
-    for name in dict.fromkeys(name for name in names if names.count(name) > 1):
+    for name in repeated(names):
         yield f"has {name} more than once in {where}", "give each a name of its own"
 
 
@@ -367,7 +368,7 @@ def _flags(where: str, value: Any, flags: Flags) -> Iterator[Fault]:
             yield from _flag(where, flag["name"], flag["value"], flags)
     names = [flag["name"] for flag in value] if not found else []
     # Of these the last one counts alone; others, such as service-account-issuer, are lists.
-    for name in dict.fromkeys(name for name in names if names.count(name) > 1 and name in _OF_ONE_VALUE):
+    for name in repeated(name for name in names if name in _OF_ONE_VALUE):
         yield f"has the flag {name} more than once in {where}", "write it once"
 
 

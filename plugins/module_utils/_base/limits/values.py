@@ -36,6 +36,9 @@ INPUT = Limits(size=16 << 20, values=100_000, depth=50)
 FILE = Limits(size=128 << 20, values=1_000_000, depth=100)
 # Python refuses to print a number of some thousand digits, and to divide one of some hundred.
 DIGITS = 100
+# Characters of a key, and of a name, path or URL that is an input or an item of one.
+LINE = 8192
+TOO_LONG = f"exceeds the limit of {LINE:,} characters in a name, path or URL"
 # Characters of a message that quotes a value.
 MESSAGE = 2000
 SMALLER = "make it smaller: a YAML alias counts as all that it stands for"
@@ -55,6 +58,8 @@ def excess(value: Any, limits: Limits = INPUT) -> str:
         elif isinstance(item, (Mapping, list, tuple, set)):
             values, depth = values + len(item), depth + 1
             if values <= limits.values:
+                if isinstance(item, Mapping) and any(isinstance(key, str) and len(key) > LINE for key in item):
+                    return TOO_LONG
                 pending += [(member, depth) for member in ([*item, *item.values()] if isinstance(item, Mapping) else item)]
         if wrong := limits.exceeded(size, values, depth):
             return wrong

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, why_not_utf8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -153,7 +153,7 @@ def check_files(situation: Situation) -> Iterator[Problem]:
         try:
             data = read_file(os.path.expanduser(source), INPUT) if "source" in file else str(file.get("content")).encode(errors="replace")
         except OSError as error:
-            yield Problem("cluster_files", f"{source} cannot be read on the controller: {error.strerror}", "write the path of a text file")
+            yield Problem("cluster_files", clipped(f"{source} cannot be read on the controller: {error.strerror}"), "write the path of a text file")
             continue
         size += len(data)
         if size > INPUT.size:
@@ -169,10 +169,6 @@ def check_files(situation: Situation) -> Iterator[Problem]:
         elif "\ufeff-----BEGIN ".encode() in data:
             # The file is written as it is, and Go does not find a PEM block that follows the mark.
             yield Problem("cluster_files", f"{source} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it", SAVE_AS_UTF8)
-
-
-def warn_of_files(_situation: Situation) -> Iterator[str]:
-    yield from ()
 
 
 def check_kubeconfig(situation: Situation) -> Iterator[Problem]:

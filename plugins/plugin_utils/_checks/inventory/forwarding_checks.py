@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import NODE_PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.port_claims import Claim
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import indexed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, as_address, as_network
@@ -30,14 +31,15 @@ def _numbers(situation: Situation) -> list[int]:
     return [item["port"] for item in situation.inputs.forwarded_ports]
 
 
-def _forwards(proxy: Host, port: int) -> bool:
+def _forwarded(proxy: Host) -> set[int]:
     """After an interrupted run, the file and the process may differ."""
     there = proxy.found.get("forwarder") if proxy.found else None
-    return there is not None and (str(port) in (there["running"] or ()) or any(one["port"] == port for one in there["ports"]))
+    return {*map(int, filter(str.isdecimal, there["running"] or ())), *(one["port"] for one in there["ports"])} if there else set()
 
 
-def _is_new(port: int, situation: Situation) -> bool:
-    return not any(_forwards(proxy, port) and set(addresses(situation)) <= set(forwarded_addresses(proxy.found)) for proxy in situation.proxies)
+def _new(situation: Situation) -> list[int]:
+    old = {port for proxy in situation.proxies if set(addresses(situation)) <= set(forwarded_addresses(proxy.found)) for port in _forwarded(proxy)}
+    return [port for port in _numbers(situation) if port not in old]
 
 
 def _endpoint_type(situation: Situation) -> Iterator[Problem]:
@@ -104,15 +106,17 @@ def _listeners(situation: Situation) -> Iterator[Problem]:
     bound = addresses(situation)
     overlapping = {*bound, "::", *("0.0.0.0" for address in bound if ":" not in address)}
     ours = {port.number: port for proxy in situation.proxies for port in situation.ports(proxy)}
+    listening = {proxy.host: indexed(proxy.found["listening"] if proxy.found else (), lambda one: one["port"]) for proxy in situation.proxies}
+    forwarded = {proxy.host: _forwarded(proxy) for proxy in situation.proxies}
     for port in _numbers(situation):
         if port in ours:
             other = "write another port" + ", or first move the endpoint to another with quorum.kubeadm.change_endpoint" * (port == situation.endpoint_port)
             yield Problem(PORTS, f"{ours[port].process} needs port {port} on the proxies, for {ours[port].purpose}", other)
             continue
         for proxy in situation.proxies:
-            sockets = [one for one in (proxy.found["listening"] if proxy.found else ()) if one["port"] == port and one["address"] in overlapping]
+            sockets = [one for one in listening[proxy.host].get(port, ()) if one["address"] in overlapping]
             # A socket has no process for a moment while the forwarder reloads.
-            for process in {one["process"] for one in sockets} - ({PROXY, None} if _forwards(proxy, port) else set()):
+            for process in {one["process"] for one in sockets} - ({PROXY, None} if port in forwarded[proxy.host] else set()):
                 write = "remove the port from that HAProxy's configuration first" if process == PROXY else "make it listen on the host's own address only"
                 yield Problem(proxy.host, f"port {port} of {PORTS} is taken by {process or 'the kernel'}", f"write another port, or {write}")
 
@@ -132,29 +136,33 @@ def _serves_node_ports(situation: Situation) -> bool:
     return any(proxy.node for proxy in situation.proxies) and ("all" in texts or is_covered)
 
 
-def _diverted(port: int, situation: Situation) -> Iterator[Problem]:
+def _diverted(ports: Sequence[int], situation: Situation) -> Iterator[Problem]:
     """NAT on a proxy that is a node would take the connections before the forwarder sees them."""
     cluster: Any = situation.request.cluster or {}
     proxies, bound = {proxy.name: proxy for proxy in situation.proxies if proxy.node}, addresses(situation)
-    claims: list[Claim] = [one for one in cluster.get("port_claims", ()) if proxies and one["port"] == port and one["node"] in ("", *proxies)]
-    other_port = f"write another port, with target_port: {port}"
-    for claim in (one for one in claims if one["address"] in ("", *bound)):
-        if claim["kind"] == "hostPort":
-            yield Problem(PORTS, f"{port} is a hostPort of the pod {claim['name']} on the proxy {proxies[claim['node']].host}", USE_NODE_PORT)
-        elif claim["kind"] == "external":
-            yield Problem(PORTS, f"the Service {claim['name']} has port {port} at {claim['address']} already", USE_NODE_PORT)
-        elif _serves_node_ports(situation):
-            yield Problem(PORTS, f"{port} is a NodePort of the Service {claim['name']}, on the proxies too", other_port)
-    # The application may not be installed yet.
-    targets = [host for item in situation.inputs.forwarded_ports if item["target_port"] == port for host in selected(item["nodes"], situation)]
-    sockets = [one for proxy in proxies.values() if proxy.found for one in proxy.found["listening"] if one["address"] == str(proxy.address)]
-    if not targets or any(one["kind"] != "external" for one in claims) or any(one["port"] == port for one in sockets):
-        return
-    if port in NODE_PORTS and port in _node_ports(situation):
-        if _serves_node_ports(situation):
-            yield Problem(PORTS, f"{port} is both a port and a NodePort behind it, which the proxies serve too", other_port)
-    elif both := listed(host.host for host in targets if situation.is_proxy(host)):
-        yield Problem(PORTS, f"the forwarder and the application would both need port {port} on {both}", f"leave the proxies out of nodes, or {USE_NODE_PORT}")
+    on_proxies: list[Claim] = [one for one in cluster.get("port_claims", ()) if proxies and one["node"] in ("", *proxies)]
+    claimed, behind = indexed(on_proxies, lambda one: one["port"]), indexed(situation.inputs.forwarded_ports, lambda item: item["target_port"])
+    listening = {one["port"] for proxy in proxies.values() if proxy.found for one in proxy.found["listening"] if one["address"] == str(proxy.address)}
+    node_ports, serves_node_ports = _node_ports(situation), _serves_node_ports(situation)
+    for port in ports:
+        claims, other_port = claimed.get(port, []), f"write another port, with target_port: {port}"
+        for claim in (one for one in claims if one["address"] in ("", *bound)):
+            if claim["kind"] == "hostPort":
+                yield Problem(PORTS, f"{port} is a hostPort of the pod {claim['name']} on the proxy {proxies[claim['node']].host}", USE_NODE_PORT)
+            elif claim["kind"] == "external":
+                yield Problem(PORTS, f"the Service {claim['name']} has port {port} at {claim['address']} already", USE_NODE_PORT)
+            elif serves_node_ports:
+                yield Problem(PORTS, f"{port} is a NodePort of the Service {claim['name']}, on the proxies too", other_port)
+        # The application may not be installed yet.
+        targets = [host for item in behind.get(port, ()) for host in selected(item["nodes"], situation)]
+        if not targets or any(one["kind"] != "external" for one in claims) or port in listening:
+            continue
+        if port in NODE_PORTS and port in node_ports:
+            if serves_node_ports:
+                yield Problem(PORTS, f"{port} is both a port and a NodePort behind it, which the proxies serve too", other_port)
+        elif both := listed(host.host for host in targets if situation.is_proxy(host)):
+            write = f"leave the proxies out of nodes, or {USE_NODE_PORT}"
+            yield Problem(PORTS, f"the forwarder and the application would both need port {port} on {both}", write)
 
 
 def _harmful(situation: Situation) -> list[Problem]:
@@ -168,7 +176,7 @@ def check_forwarding(situation: Situation) -> Iterator[Problem]:
     yield from _harmful(situation)
     if situation.endpoint_type.floating:
         yield from dict.fromkeys(_nodes(situation))
-        yield from (problem for port in _numbers(situation) if _is_new(port, situation) for problem in _diverted(port, situation))
+        yield from _diverted(_new(situation), situation)
 
 
 def set_aside(situation: Situation) -> tuple[Situation, list[str]]:
@@ -197,7 +205,7 @@ def warn_of_forwarding(situation: Situation) -> Iterator[str]:
         return
     yield from _tracking(situation)
     yield from (f"{problem}." for problem in dict.fromkeys(_nodes(situation)))
-    for port in _numbers(situation):
-        yield from (f"{problem}." for problem in _diverted(port, situation))
-        if _is_new(port, situation) and port in _node_ports(situation) and _serves_node_ports(situation):
-            yield f"{PORTS}: {port} is in the range of NodePorts, and a Service that gets it would take over its connections."
+    yield from (f"{problem}." for problem in _diverted(_numbers(situation), situation))
+    node_ports = _node_ports(situation) if _serves_node_ports(situation) else range(0)
+    for port in (port for port in _new(situation) if port in node_ports):
+        yield f"{PORTS}: {port} is in the range of NodePorts, and a Service that gets it would take over its connections."

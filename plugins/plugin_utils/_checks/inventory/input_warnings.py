@@ -12,6 +12,7 @@ from dataclasses import fields
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import REQUIRES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import indexed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _flags, _part_of_node
@@ -171,8 +172,7 @@ def _input_warnings(situation: Situation) -> Iterator[str]:
         yield f"{untested}."
     yield from _overruled(situation)
     yield from _half_of_a_guide(situation)
-    secrets = [key["secret"] for key in inputs.encryption_keys]
-    for key in (key for number, key in enumerate(inputs.encryption_keys) if key["secret"] in secrets[:number]):
+    for key in (key for same in indexed(inputs.encryption_keys, lambda key: key["secret"]).values() for key in same[1:]):
         yield f"cluster_encryption_keys: {key['name']} has the same secret as another key. A new key needs a new secret."
     mode = inputs.kube_proxy_config.get("mode") or "iptables"
     for other in ("ipvs", "nftables"):
