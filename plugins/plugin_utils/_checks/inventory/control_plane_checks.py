@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
-from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped
@@ -20,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import node_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _flags
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
@@ -169,10 +168,3 @@ def check_files(situation: Situation) -> Iterator[Problem]:
         elif "\ufeff-----BEGIN ".encode() in data:
             # The file is written as it is, and Go does not find a PEM block that follows the mark.
             yield Problem("cluster_files", f"{source} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it", SAVE_AS_UTF8)
-
-
-def check_kubeconfig(situation: Situation) -> Iterator[Problem]:
-    path = situation.inputs.fetch_kubeconfig_to
-    fault = kubeconfig.fault(Path(path)) if path else None
-    if fault:
-        yield Problem("cluster_fetch_kubeconfig_to", *fault)
