@@ -65,6 +65,11 @@
       ansible.builtin.meta: end_play
       when: not __rewrites
 
+    # After a failure from here on, the Lease keeps other procedures out.
+    - name: Record the start of the work
+      ansible.builtin.set_fact:
+        visit_stage: work
+
     - name: Add the new key for decryption
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:

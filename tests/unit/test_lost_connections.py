@@ -105,7 +105,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "containerd": {"source": "repository", "systemd_cgroup": True},
         "http_proxy": {"direct": [], "exceptions": []},
         "left_behind": {"hosts": [], "nodes": [], "notice": ""},
-        "lease": {"run": "this"},
+        "lease": {"run": "this", "left": False},
         "words": {"reboot_update": True},
         "inputs": INPUTS,
         "clients": {},
