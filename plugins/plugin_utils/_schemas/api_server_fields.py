@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.go_types import document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
@@ -141,7 +142,7 @@ def authentication_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     for position, authenticator in enumerate(fields.get("jwt", [])):
         yield from _authenticator_faults(f"jwt[{position}]", authenticator)
     urls = [authenticator.get("issuer", {}).get("url") for authenticator in fields.get("jwt", [])]
-    for url in dict.fromkeys(url for url in urls if url and urls.count(url) > 1):
+    for url in filter(None, repeated(urls)):
         yield f"has the issuer {url} more than once in jwt, with which no API server starts", "write one entry, with all its audiences"
     anonymous = fields.get("anonymous")
     paths = [condition.get("path") for condition in (anonymous or {}).get("conditions", [])]
