@@ -33,7 +33,7 @@ def is_of(record: Record, snapshot: Snapshot) -> bool:
 
 def _stands_for_others(named: str, snapshot: Snapshot) -> bool:
     """`newest` and a directory lead to another archive once the restored cluster has uploaded one, and a member's database has changed."""
-    return has_no_hash(named) or named.rpartition("/")[2].rpartition(":")[2] != snapshot["path"].rpartition("/")[2]
+    return has_no_hash(named) or named.rpartition("/")[2] != snapshot["path"].rpartition("/")[2]
 
 
 def other_snapshot(request: Request, snapshot: Snapshot | None, problem: Problem | None) -> Problem | None:
@@ -43,7 +43,7 @@ def other_snapshot(request: Request, snapshot: Snapshot | None, problem: Problem
     if not named or is_repeated or (snapshot and any(is_of(record, snapshot) for record in found)):
         return None
     earlier = next((record["named"] for record in found if record.get("named") not in (None, "", named)), "a snapshot")
-    this = f"{named} cannot be compared with it ({problem.wrong})" if problem else f"{named} is not known to be the same"
+    this = f"{named} cannot be compared with it ({problem.wrong})" if problem and not snapshot else f"{named} is not known to be the same"
     return Problem(
         "-e restore",
         f"an unfinished run has already restored {earlier}, and {this}",
