@@ -9,12 +9,14 @@ import difflib
 import json
 import os
 import re
+from bisect import bisect_left
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault, field_advice, shown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import _LABEL, as_network, is_dns_name, is_numeric_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX, Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
@@ -126,7 +128,7 @@ def _mirrors(mirrors: list[dict[str, Any]]) -> Iterator[Fault]:
         if len({str(one.get("url")) for one in endpoints}) < len(endpoints):
             yield f"{registry} has a url more than once", "write each of them once"
     registries = [mirror.get("registry") for mirror in mirrors]
-    for registry in dict.fromkeys(one for one in registries if registries.count(one) > 1):
+    for registry in repeated(registries):
         yield f"{registry} is listed more than once", "write all its endpoints in one entry"
 
 
@@ -202,11 +204,12 @@ def _files(value: list[dict[str, Any]]) -> Iterator[Fault]:
         if not isinstance(file.get("secret", False), bool):
             yield f"{path} has the secret {file['secret']!r}", field_advice("bool", file["secret"])
     paths = [file.get("path") for file in value]
-    for path in dict.fromkeys(path for path in paths if path and paths.count(path) > 1):
+    for path in filter(None, repeated(paths)):
         yield f"{path} is listed more than once", "write it once"
-    for path in paths:
-        inner = next((other for other in paths if isinstance(path, str) and isinstance(other, str) and other.startswith(f"{path}/")), None)
-        if inner:
+    ordered = sorted(path for path in paths if isinstance(path, str))
+    for path in ordered:
+        below = bisect_left(ordered, f"{path}/")
+        if below < len(ordered) and (inner := ordered[below]).startswith(f"{path}/"):
             yield f"{path} is a file, but also the parent directory of {inner}", "give one of them another path"
 
 
@@ -271,7 +274,7 @@ def _encryption_keys(value: list[dict[str, str]]) -> Iterator[Fault]:
         elif len(content) not in KEY_SIZES["aescbc"]:
             yield f"the secret of {name} has {len(content)} bytes instead of 32", NEW_SECRET
     names = [key.get("name") for key in value]
-    for name in dict.fromkeys(name for name in names if name and names.count(name) > 1):
+    for name in filter(None, repeated(names)):
         yield f"{name} is listed more than once", "give each key a unique name that has not been used before"
 
 
@@ -294,7 +297,7 @@ def _encrypted_resources(value: list[str]) -> Iterator[Fault]:
             meant = difflib.get_close_matches(name, _OF_CORE, n=1, cutoff=0.8)
             advice = f"did you mean {meant[0]}?" if meant else "write the plural, and its group after a dot, such as deployments.apps"
             yield f"has {name!r}, which is not a resource of the core API group", advice
-    for name in dict.fromkeys(name for name in value if value.count(name) > 1):
+    for name in repeated(value):
         yield f"has {name} more than once", "write it once"
 
 
@@ -336,7 +339,7 @@ def _is_no_value(name: str, text: str) -> bool:
 
 def _sysctls(value: dict[str, Any]) -> Iterator[Fault]:
     for name, setting in value.items():
-        if not isinstance(name, str) or not re.fullmatch(r"[a-z]+([./][A-Za-z0-9_*:@./-]+)+", name):
+        if not isinstance(name, str) or not re.fullmatch(r"[a-z]+[./][A-Za-z0-9_*:@./-]+", name):
             yield f"has {name!r}, which is not the name of a kernel parameter", "write it as in sysctl.conf, such as vm.max_map_count"
         elif isinstance(setting, bool) or not isinstance(setting, (str, int, float)) or not " ".join(_printed(setting)).isprintable() or not _printed(setting):
             yield f"has {name}, which is {shown(setting)}", "write the value as a number or a string, such as 1"
