@@ -34,7 +34,7 @@ options:
     type: str
     default: ""
   name:
-    description: For V(accept), the machine that leaves.
+    description: For V(pack) and V(accept), the machine that leaves.
     type: str
   checksum:
     description: For V(accept), what V(pack) has returned.
@@ -45,6 +45,7 @@ EXAMPLES = r"""
 - name: Pack what the machine has of the cluster
   quorum.kubeadm.node_leftovers:
     step: pack
+    name: w3
     offer: "{{ offered.offer }}"
 """
 
@@ -91,7 +92,7 @@ def _pack(params: Mapping[str, Any], check_mode: bool, root: Path) -> dict[str, 
     largest = ", ".join(str(file) for file in sorted(files, key=lambda file: -file.lstat().st_size)[:3])
     advice = f"Copy or delete what you can on {socket.gethostname()}, such as {largest}, and run the same command again"
     try:
-        path = archive.pack(files, root)
+        path = archive.pack(params["name"], files, root)
     except OSError as error:
         raise Refused(f"its snapshots, logs and backups cannot be packed: {error}. {advice}") from None
     size = path.stat().st_size
@@ -140,7 +141,7 @@ def main() -> None:
             "name": {"type": "str"},
             "checksum": {"type": "str"},
         },
-        required_if=[("step", "accept", ("name", "checksum"))],
+        required_if=[("step", "pack", ("name",)), ("step", "accept", ("name", "checksum"))],
         supports_check_mode=True,
     )
     with failing(module):

@@ -9,6 +9,7 @@
 - name: Pack the machine's snapshots, audit log and backups
   quorum.kubeadm.node_leftovers:
     step: pack
+    name: "{{ inventory_hostname }}"
     offer: "{{ __visit_offered.offer }}"
     audit_log: "{{ leaving.audit_log | default(omit) }}"
   register: __visit_packed

@@ -45,7 +45,7 @@ ENDPOINT_RECORD = "var/lib/quorum.kubeadm/endpoint-change.json"
 # A reset removes the first as a whole, and of the second only what the table says.
 STATE, STORE = "var/lib/quorum-kubeadm", "var/lib/quorum.kubeadm"
 # What the machines that have left had of the cluster, and such an archive on its way.
-HANDED_OVER, IN_TRANSIT = f"{STORE}/removed-nodes", f"{STORE}/leaving.tar.gz"
+HANDED_OVER, IN_TRANSIT = f"{STORE}/removed-nodes", f"{STORE}/leaving-*.tar.gz"
 POD_LOGS = ("var/log/pods", "var/log/containers", "var/log/calico")
 FORWARDER_SETTINGS = (f"{SYSTEMD}/haproxy.service.d/quorum-forwarder.conf", "etc/haproxy/forwarder.nft", "etc/haproxy/forwarder.cfg")
 

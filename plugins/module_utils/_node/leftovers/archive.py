@@ -37,9 +37,14 @@ def checksum(path: Path) -> str:
     return digest.hexdigest()
 
 
-def pack(files: Sequence[Path], root: Path) -> Path:
+def _in_transit(name: str, root: Path) -> Path:
+    """Several workers may leave at once."""
+    return root / IN_TRANSIT.replace("*", name)
+
+
+def pack(name: str, files: Sequence[Path], root: Path) -> Path:
     """Write the archive. The same files give the same bytes, so a repeated run makes no second copy."""
-    path = root / IN_TRANSIT
+    path = _in_transit(name, root)
     path.parent.mkdir(parents=True, exist_ok=True)
     path.unlink(missing_ok=True)
     with atomic.writing(path) as file, gzip.GzipFile("", "wb", 1, file, mtime=0) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
@@ -50,7 +55,7 @@ def pack(files: Sequence[Path], root: Path) -> Path:
 
 def accept(name: str, expected: str, root: Path) -> Path:
     """Give an archive that has arrived whole its lasting place."""
-    arrived, path = root / IN_TRANSIT, root / HANDED_OVER / f"{name}-{expected[:8]}.tar.gz"
+    arrived, path = _in_transit(name, root), root / HANDED_OVER / f"{name}-{expected[:8]}.tar.gz"
     if checksum(arrived) != expected:
         arrived.unlink()
         raise Refused(f"the files of {name} were damaged on their way, and are still on {name}: run the same command again")

@@ -66,11 +66,12 @@ class Hosts:
 
     def step(self, step: str, check_mode: bool = False, **params: Any) -> dict[str, Any]:
         root = self.staying if step in ("offer", "accept") else self.leaving
-        return node_leftovers.work({"step": step, "audit_log": "/var/log/api/audit.log", **params}, check_mode, self._run, root, self.warnings.append)
+        given = {"step": step, "name": "cp3", "audit_log": "/var/log/api/audit.log", **params}
+        return node_leftovers.work(given, check_mode, self._run, root, self.warnings.append)
 
     def hand_over(self) -> dict[str, str]:
         packed = self.step("pack", offer=self.step("offer")["offer"])
-        shutil.copy(packed["path"], self.staying / node_remains.IN_TRANSIT)
+        shutil.copy(packed["path"], self.staying / Path(packed["path"]).relative_to(self.leaving))
         path = Path(self.step("accept", name="cp3", checksum=packed["checksum"])["path"])
         assert (packed["parts"], path.stat().st_mode & 0o77, path.parent.stat().st_mode & 0o77) == (1, 0, 0)
         with tarfile.open(path) as archive:
@@ -103,6 +104,10 @@ def test_a_repeated_run_makes_no_second_archive(hosts: Hosts) -> None:
     assert len(list((hosts.staying / node_remains.HANDED_OVER).iterdir())) == 1
 
 
+def test_machines_that_leave_at_once_do_not_share_a_file(hosts: Hosts) -> None:
+    assert len({hosts.step("pack", name=name, offer=hosts.step("offer")["offer"])["path"] for name in ("w1", "w2")}) == 2
+
+
 def test_check_mode_changes_nothing(hosts: Hosts) -> None:
     before = hosts.files
     assert hosts.step("pack", True, offer=hosts.step("offer")["offer"])["changed"] and hosts.step("delete", True)["changed"]
@@ -113,7 +118,7 @@ def test_an_archive_that_does_not_fit_or_is_damaged_is_refused(hosts: Hosts) -> 
     before = hosts.files
     with pytest.raises(Refused, match="has room for 0. Copy or delete what you can"):
         hosts.step("pack", offer={"room": 10, "snapshots": []})
-    lay_out(hosts.staying, {node_remains.IN_TRANSIT: "a part"})
+    lay_out(hosts.staying, {f"{STORE}/leaving-cp3.tar.gz": "a part"})
     with pytest.raises(Refused, match="damaged on their way"):
         hosts.step("accept", name="cp3", checksum="0" * 64)
     assert hosts.files == before and not (hosts.staying / node_remains.HANDED_OVER).exists()
