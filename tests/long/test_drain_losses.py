@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 from collections.abc import Iterator
 from typing import Any
@@ -22,7 +23,6 @@ pytestmark = pytest.mark.needs(reusable=True)
 REBOOT = ("reboot", "--limit=w1", "--extra-vars=reboot_all=yes")
 HERE = "--namespace=losses"
 GATE = "example.org/ready"
-ON_W1 = {"weight": 100, "preference": {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["w1"]}]}}
 
 
 def workloads() -> str:
@@ -30,7 +30,6 @@ def workloads() -> str:
     pause = max(name for image in client.get("node/w1")["status"]["images"] for name in image["names"] if "/pause:" in name)
     pod = {
         "containers": [{"name": "app", "image": pause}],
-        "affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [ON_W1]}},
         "terminationGracePeriodSeconds": 1,
     }
 
@@ -64,8 +63,13 @@ def running_on_w1() -> list[str]:
 @pytest.fixture
 def degraded(cluster: Cluster) -> Iterator[None]:
     """Two of three pods are ready, both on w1."""
-    with in_use.applied(workloads()):
-        wait_for("the pods on w1", lambda: len(running_on_w1()) == 6, seconds=90)
+    with contextlib.ExitStack() as stack:
+        client.kubectl("cordon", "w2", "w3")
+        try:
+            stack.enter_context(in_use.applied(workloads()))
+            wait_for("the pods on w1", lambda: len(running_on_w1()) == 6, seconds=90)
+        finally:
+            client.kubectl("uncordon", "w2", "w3")
         for name in client.names("pods", HERE, "--selector=app=frail")[:2]:
             client.kubectl(
                 "patch", "pod", name, HERE, "--subresource=status", "--patch", json.dumps({"status": {"conditions": [{"type": GATE, "status": "True"}]}})
