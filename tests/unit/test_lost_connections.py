@@ -110,6 +110,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "inputs": INPUTS,
         "clients": {},
         "todo": [],
+        "change_endpoint": None,
         "drains": True,
     }
     variables = {
