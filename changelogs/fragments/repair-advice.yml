@@ -13,3 +13,4 @@ bugfixes:
     node - kernel parameters and modules stay after a boot, even if a file such as ``/etc/sysctl.d/hardening.conf`` or a blacklist in ``modprobe.d``
     contradicts them. Run ``site`` once to get this on an existing cluster.
   - repair - a deleted ConfigMap of CoreDNS gets the Corefile that its pods still have, instead of the default one.
+  - repair, verify - start although an edit has left ``kubeadm-config`` unreadable. ``repair`` replaces it, and keeps a copy.

@@ -5,8 +5,15 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import DocumentsAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.stored_documents import without_damaged
 
 
 class ActionModule(DocumentsAction):
-    """Ansible looks for this name."""
+    """A damaged document counts as deleted, which every playbook knows how to treat."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result = super().run(tmp, task_vars)
+        return {**result, "cluster": without_damaged(result["cluster"])} if "cluster" in result else result

@@ -27,6 +27,12 @@ options:
     type: list
     elements: str
     default: []
+  damaged:
+    description: Those of O(objects) that are replaced. A copy of each stays in C(/var/lib/quorum.kubeadm/backups).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.25.0
   corefile:
     description: The Corefile of the deleted ConfigMap, in base64. Without it, kubeadm's is used.
     type: str
@@ -50,6 +56,11 @@ created:
   returned: success
   type: list
   elements: str
+note:
+  description: Where the copies of O(damaged) are.
+  returned: if any was replaced
+  type: str
+  version_added: 0.25.0
 """
 
 import base64
@@ -77,7 +88,8 @@ def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path =
         raise Refused(f"kubeadm does not create {', '.join(unknown)}")
     usual = local_kubectl(Deadline(params["timeout"]), root)
     with remedy.super_admin(usual, version, run, root) if ADMINISTRATORS in names else nullcontext(usual) as kubectl:
-        absent = remedy.absent(kubectl, names)
+        damaged = [name for name in params.get("damaged", ()) if name in names]
+        absent = list(dict.fromkeys([*damaged, *remedy.absent(kubectl, names)]))
         if ADMINISTRATORS in names and ADMINISTRATORS not in absent and denial(root):
             advice = "As another administrator, let it bind the group kubeadm:cluster-admins to the ClusterRole cluster-admin, or delete it and run again"
             raise Refused(f"the {ADMINISTRATORS} exists, but gives admin.conf no permissions; that may be intended. {advice}")
@@ -86,8 +98,9 @@ def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path =
         objects = remedy.render(absent, described(params), version, work, run, kubectl, root)
         if params.get("corefile"):
             objects = remedy.with_corefile(objects, base64.b64decode(params["corefile"]).decode())
+        kept = [remedy.set_aside(kubectl, name) for name in damaged if not check_mode]
         changed = bool(objects or exemptions.set_condition(kubectl, "", True).changed) if check_mode else remedy.restore(kubectl, objects, root)
-    return {"changed": changed, "created": absent}
+    return {"changed": changed, "created": absent, **({"note": f"the damaged objects are in {' and '.join(kept)}"} if kept else {})}
 
 
 def main() -> None:
@@ -96,6 +109,7 @@ def main() -> None:
         argument_spec={
             **ARGUMENTS,
             "objects": {"type": "list", "elements": "str", "default": []},
+            "damaged": {"type": "list", "elements": "str", "default": []},
             "corefile": {"type": "str", "no_log": True},
             "version": {"type": "str", "required": True},
             "timeout": {"type": "float", "default": 300},

@@ -60,11 +60,13 @@ def test_one_repair_takes_back_what_hands_had_to(cluster, vault, tmp_path):
     key, lost = CP1.checksum(SA_KEY), {"key": encoded("/registry/secrets/default/lost")}
     client.kubectl("delete", "configmap", "coredns", "--namespace=kube-system")
     client.etcd("kv/put", {**lost, "value": encoded("k8s:enc:secretbox:v1:key-2020:unreadable")}, CP1)
+    stored = client.get("configmap", "kubeadm-config", "--namespace=kube-system")["data"]["ClusterConfiguration"]
+    client.kubectl("patch", "configmap", "kubeadm-config", "--namespace=kube-system", "-p", json.dumps({"data": {"ClusterConfiguration": f"{stored}\tx: ["}}))
     W3.shell(f"echo 0 > {FORWARDING}")
     for machine in CONTROL_PLANES:
         machine.run("rm", SA_KEY)
 
-    said = ("take sa.key from the archive", "net.ipv4.ip_forward is 0", "1 of secrets: secrets/default/lost")
+    said = ("take sa.key from the archive", "net.ipv4.ip_forward is 0", "1 of secrets: secrets/default/lost", "kubeadm-config is not valid YAML")
     repair.diagnosed(cluster, *said, "-e repair_delete_encrypted_with=key-2020", cluster_snapshot_directory=directory)
     run = repair.start(cluster, vault, cluster_snapshot_directory=directory, repair_delete_encrypted_with="key-2020").succeeds()
     assert "PRIVATE KEY" not in run.says("objects deleted from etcd: 1").output
@@ -73,6 +75,7 @@ def test_one_repair_takes_back_what_hands_had_to(cluster, vault, tmp_path):
     assert "/registry/secrets/default/lost" in CP1.shell("cat /var/lib/quorum.kubeadm/backups/deleted-from-etcd.json.*")
     assert corefile().endswith("# the owner's\n")
     set_corefile(usual, "kubeadm")
+    assert client.get("configmap", "kubeadm-config", "--namespace=kube-system")["data"]["ClusterConfiguration"] == stored
 
 
 def test_the_quota_is_raised_during_the_alarm(cluster):

@@ -17,7 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.stored_documents import DAMAGED
 
+DOCUMENTS = {"cluster": known.KUBEADM_CONFIG, "kubelet": known.KUBELET_CONFIG, "kube_proxy": known.PROXY_CONFIG}
 COSTS = {
     known.COREFILE: "CoreDNS loads kubeadm's Corefile, since no node of this run has the old one",
     **dict.fromkeys((known.PROXY_CONFIG, known.PROXY_ACCOUNT), "kube-proxy restarts"),
@@ -60,10 +62,16 @@ def _conflicts(facts: Facts, in_force: Mapping[str, Any]) -> Iterator[str]:
             yield f"cluster_{name}: {there if isinstance(wanted, str) else there.split(',')}"
 
 
+def _damaged(facts: Facts) -> dict[str, str]:
+    return {DOCUMENTS[name]: problem for name, problem in (facts.cluster or {}).get(DAMAGED, {}).items()}
+
+
 def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cause:
     step = _step(facts, list(read), names)
     conflicts = list(_conflicts(facts, read[step.hosts[0]]["in_force"])) if set(names) - set(known.RULES) else []
-    costs = dict(COSTS)
+    costs, damaged = dict(COSTS), {name: problem for name, problem in _damaged(facts).items() if name in names}
+    if damaged:
+        step = replace(step, arguments={**step.arguments, "damaged": list(damaged)})
     if known.COREFILE in names and (kept := facts.damage("corefile")):
         host = max(kept, key=lambda one: kept[one]["written"])
         step = replace(step, arguments={**step.arguments, "corefile": {"host": host, "path": kept[host]["path"]}})
@@ -71,12 +79,13 @@ def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cau
     gone = [phase for phase, workload in known.WORKLOADS.items() if workload in names]
     settings = " or ".join(f"`{known.SECTIONS[phase]}: {{disabled: true}}`" for phase in gone)
     remedy = "create them again from the inventory" + (f"; if the removal was intended, write {settings} into cluster_kubeadm_config instead" if gone else "")
+    remedy += "; to keep your edits, correct the damaged ones with `kubectl --namespace kube-system edit configmap` instead" if damaged else ""
     joins = any(one.node and one.in_run and facts.found.get(one.host, {}).get("state") in ("clean", "half_joined") for one in facts.hosts.values())
     return Cause(
         kind="deleted_objects",
         hosts=[],
-        title="objects that kubeadm created were deleted",
-        evidence=[f"{name} does not exist" for name in names],
+        title=f"objects that kubeadm created {'are damaged or deleted' if damaged else 'were deleted'}",
+        evidence=[f"{name} {damaged.get(name, 'does not exist')}" for name in names],
         remedy=f"they would be created from the inventory, which differs from the cluster. First set these inputs: {'; '.join(conflicts)}"
         if conflicts
         else remedy,
@@ -132,6 +141,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     missing = [name for one in read.values() for name in one["missing"]]
     # API servers must agree, but each has a client certificate of its own.
     agreed = [name for name in missing if name == known.KUBELET_CLIENT or missing.count(name) == len(read)]
+    agreed += list(_damaged(facts))
     names = _wanted(facts, agreed) if agreed else []
     for phase, workload in known.WORKLOADS.items():
         # An adopted cluster may do without an add-on, and not say so.

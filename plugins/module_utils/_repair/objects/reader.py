@@ -149,4 +149,4 @@ def read(root: Path, thorough: bool) -> dict[str, Any]:
         return {"denied": str(error), "has_key": located(root, CA_KEY).exists() or (root / SUPER_ADMIN_KUBECONFIG).exists()}
     except (*FAILURES, ValueError):
         return {}
-    return {"missing": names, "exempt": exempt, "in_force": _in_force(root) if names else {}}
+    return {"missing": names, "exempt": exempt, "in_force": _in_force(root) if names or thorough else {}}

@@ -29,6 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described, documents, render_shared
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, CA_KEY, SUPER_ADMIN_KUBECONFIG, located
 
 IN_SYSTEM = f"--namespace={known.SYSTEM}"
@@ -111,6 +112,14 @@ def require_same_endpoint(described: Described, root: Path) -> None:
     wanted, there = described.cluster.get("controlPlaneEndpoint"), read_control_plane(root)
     if wanted and f"https://{there.endpoint}" != there.api_server.url and wanted not in (there.endpoint, there.endpoint.rpartition(":")[0].strip("[]")):
         raise Refused(f"the inventory has the endpoint {wanted}, but admin.conf has {there.endpoint}: write the cluster's value, and run again")
+
+
+def set_aside(kubectl: Kubectl, name: str) -> str:
+    """Delete a damaged ConfigMap, and return where its copy is. It need not be there any more."""
+    named = (IN_SYSTEM, f"configmap/{known.split(name)[2]}", "--ignore-not-found")
+    kept = backups.keep_text(f"configmap-{known.split(name)[2]}.json", json.dumps(kubectl.within().objects("get", *named), indent=2))
+    kubectl.within()("delete", *named)
+    return kept
 
 
 def create(kubectl: Kubectl, objects: dict[str, KubernetesObject]) -> None:
