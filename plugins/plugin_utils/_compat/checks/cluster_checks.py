@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.mem
     check_there,
     check_unfinished,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.kubeconfig_checks import check_kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import (
     LARGEST_ROOM,
     NODE_PREFIX,
@@ -31,7 +32,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.c
     YEAR,
     check_files,
     check_kubeadm_patches,
-    check_kubeconfig,
     check_leases,
     check_static_pods,
     check_validity,
