@@ -133,6 +133,11 @@ cluster:
         - The documents that kubeadm keeps in ConfigMaps of kube-system, YAML as it stands there - C(cluster), the ClusterConfiguration, C(kubelet), the
           KubeletConfiguration that all nodes have in common, and C(kube_proxy), the KubeProxyConfiguration. None where there is none.
       type: dict
+    damaged_documents:
+      description: What is wrong with those documents that kubeadm could not use. They are None in RV(cluster.documents).
+      returned: if there is one
+      type: dict
+      version_added: 0.25.0
     addons:
       description: The images of C(kube-proxy), C(coredns) and C(calico-node), where they are there.
       type: dict
