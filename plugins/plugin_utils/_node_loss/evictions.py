@@ -47,21 +47,23 @@ def leftover(inputs: Values, cluster: Values) -> int:
 
 def differences(inputs: Values, cluster: Values) -> Iterator[tuple[str, str, str]]:
     """For drift: the subject, what is there, and what is wanted."""
+    if former := leftover(inputs, cluster):
+        yield "the running pods' toleration of a lost node", f"{former} s", f"{DEFAULT_TOLERATION} s"
     if not (there := cluster.get("evictions")):
         return
     if there["seconds"] not in (None, _seconds(inputs)):
         words = {0: "", DIFFERENT: "another policy"}
-        now, wanted = (words.get(seconds, f"after {seconds} s") for seconds in (there["seconds"], _seconds(inputs)))
-        yield "early eviction of pods that lose nothing", now, wanted
+        now, wanted = (words.get(seconds, f"{seconds} s") for seconds in (there["seconds"], _seconds(inputs)))
+        yield "the toleration of new pods that lose nothing by eviction", now, wanted
     labelled = there["without_applications"] if inputs.get("node_loss_budget") else []
     if there["labelled"] != labelled:
-        yield f"nodes with {EXCLUDED}", ", ".join(there["labelled"]), ", ".join(labelled)
+        yield f"the nodes with the label {EXCLUDED}", ", ".join(there["labelled"]), ", ".join(labelled)
 
 
 def work(inputs: Values, cluster: Values, expected: bool = False) -> dict[str, Any]:
     """The argument of the module dns_and_api; empty if it has nothing to do. `expected`: this run brings new nodes or a new API."""
     budget, former = inputs.get("node_loss_budget"), leftover(inputs, cluster)
-    is_due = (budget and expected) or former or any(differences(inputs, cluster))
+    is_due = (budget and expected) or any(differences(inputs, cluster))
     return {"evictions": {"seconds": _seconds(inputs), "label": bool(budget), "former": former}} if is_due else {}
 
 

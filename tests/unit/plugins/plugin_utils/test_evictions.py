@@ -64,7 +64,7 @@ class Cluster:
         return evictions.converge(self.kubectl, {**WANTED, **wanted}, check_mode)[0]
 
     def differences(self, **inputs):
-        return [subject.split()[0] for subject, _there, _wanted in planned.differences({**INPUTS, **inputs}, {"evictions": evictions.read(self.kubectl)})]
+        return [subject.split()[1] for subject, _there, _wanted in planned.differences({**INPUTS, **inputs}, {"evictions": evictions.read(self.kubectl)})]
 
 
 @pytest.mark.parametrize("has_policies", [True, False])
@@ -72,7 +72,7 @@ def test_it_goes_on_and_off(has_policies):
     cluster = Cluster(has_policies=has_policies)
     before = copy.deepcopy(cluster.lists)
     assert cluster.converge(check_mode=True) and cluster.lists == before
-    assert cluster.differences() == ["early"] * has_policies + ["nodes"]
+    assert cluster.differences() == ["toleration"] * has_policies + ["nodes"]
     assert cluster.converge() and not cluster.converge() and not cluster.differences()
     assert evictions.read(cluster.kubectl) == {"seconds": 30 if has_policies else None, "labelled": ["cp1"], "without_applications": ["cp1"]}
     assert cluster.converge(seconds=0, label=False) and cluster.lists == before
@@ -82,7 +82,7 @@ def test_a_policy_without_its_binding_is_drift():
     cluster = Cluster()
     cluster.converge()
     cluster.lists["mutatingadmissionpolicybindings"] = []
-    assert cluster.differences() == ["early"] and cluster.converge() and not cluster.differences()
+    assert cluster.differences() == ["toleration"] and cluster.converge() and not cluster.differences()
 
 
 @pytest.mark.parametrize("former", [30, 0])
@@ -103,5 +103,6 @@ def test_a_webhook_that_guards_a_pod_stops_nothing():
 def test_flags_that_the_inventory_lacks_are_left_to_reconfigure():
     cluster = {"documents": {"cluster": json.dumps(FLAGS)}, "evictions": evictions.read(Cluster().kubectl)}
     assert planned.work(INPUTS, cluster) == {"evictions": {**WANTED, "former": 30}}
+    assert next(planned.differences(INPUTS, cluster))[1:] == ("30 s", "300 s")
     assert planned.completion(INPUTS, cluster, expected=True) == {}
     assert planned.work({**INPUTS, "kubeadm_config": FLAGS}, cluster) == {"evictions": {**WANTED, "seconds": 0}}
