@@ -129,7 +129,7 @@ def take_in(run: Runner, looked: Units, reload: Sequence[str], restart: Sequence
 
 
 def _shown(run: Runner, units: Sequence[str]) -> list[dict[str, str]]:
-    return unit_properties(run(["systemctl", "show", f"--property={PROPERTIES}", *units]).stdout) if units else []
+    return unit_properties(run(["systemctl", "show", f"--property={PROPERTIES},RemainAfterExit", *units]).stdout) if units else []
 
 
 def running(run: Runner, units: Sequence[str]) -> list[str]:
@@ -139,11 +139,11 @@ def running(run: Runner, units: Sequence[str]) -> list[str]:
 
 
 def check_steady(run: Runner, units: Sequence[str], sleep: Callable[[float], None] = time.sleep) -> None:
-    """Watch units for STEADY seconds, and raise ValueError if one stops or gets another process. Timers and the like need only be active."""
+    """Watch units for STEADY seconds, and raise ValueError if one stops or gets another process. A timer, or a service that is meant to exit, need only be active."""
     first: dict[str, str] = {}
     for _attempt in attempts(Deadline(STEADY), PAUSE, sleep):
         for unit in _shown(run, units):
-            name, process = unit["Id"], unit.get("MainPID", "0")
+            name, process = unit["Id"], "0" if unit.get("RemainAfterExit") == "yes" else unit.get("MainPID", "0")
             if unit.get("ActiveState") not in ("active", "reloading") or first.setdefault(name, process) != process:
                 raise ValueError(f"{name} does not stay up (`journalctl -u {name}` tells more)")
         if set(first.values()) <= {"0"}:

@@ -76,6 +76,17 @@ def test_a_daemon_that_was_active_for_a_moment_is_not_judged(file):
     assert file.read_text() == "bad"
 
 
+@pytest.mark.usefixtures("file")
+def test_a_service_that_is_meant_to_exit_need_only_be_active():
+    def systemd(remains):
+        processes = iter([7])
+        return lambda _argv: Result(0, f"Id=one.service\nActiveState=active\nRemainAfterExit={remains}\nMainPID={next(processes, 0)}\n", "")
+
+    unit_files.check_steady(systemd("yes"), ["one.service"])
+    with pytest.raises(ValueError, match="does not stay up"):
+        unit_files.check_steady(systemd("no"), ["one.service"])
+
+
 def test_containerd_keeps_the_configuration_that_is_known_to_work(file, tmp_path):
     daemon = Daemon(file)
     for _killed_run in range(2):
