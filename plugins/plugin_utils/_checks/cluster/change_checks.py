@@ -39,6 +39,9 @@ def check_version(situation: Situation) -> Iterator[Problem]:
     living, inputs = situation.request.cluster, situation.inputs
     if living is None or not living["reachable"] or "cluster_kubernetes_version" in situation.refused_inputs:
         return
+    # Without kubeadm-config, check_changes has the advice that helps.
+    if not (living["documents"]["cluster"] or living["name"] or living["version"] or situation.request.restoration):
+        return
     # While an upgrade is under way, those who join get what the others have.
     if inputs.kubernetes_version != living["version"] and not situation.upgrade_under_way:
         is_newer = (release(inputs.kubernetes_version) or ()) > (release(living["version"] or "") or ())
@@ -104,7 +107,7 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
         return
     diagnosing = "diagnosing" in situation.request.procedure.aspects
     if not (living["documents"]["cluster"] or living["name"] or living["version"]):
-        yield from () if diagnosing else [Problem("this cluster", "the ConfigMap kubeadm-config is missing", RUN_REPAIR)]
+        yield from () if diagnosing else [Problem("this cluster", "the ConfigMap kubeadm-config is missing or damaged", RUN_REPAIR)]
         return
     given = {
         "cluster_name": (inputs.name, living["name"], "the name cannot be changed"),
