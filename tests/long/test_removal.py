@@ -88,7 +88,7 @@ def test_a_clone_is_wiped_alone_and_a_control_plane_keeps_no_secret(cluster):
     report(*had)
     assert {"etcd-20270101T000000Z.db", "meta.db"} <= {path.rpartition("/")[2] for path in had}
 
-    cluster.run("remove_node", remove="cp3,w3")
+    cluster.run("remove_node", remove="cp3,w3", cluster_measure="false")
     assert files_with(CP3, value) == files_with(CP3, key) == []
     assert CP1.shell('tar xzOf /var/lib/quorum.kubeadm/removed-nodes/cp3-*.tar.gz | grep -acF "$1"', value).strip() != "0"
     client.kubectl("delete", "--ignore-not-found", "secret/planted", "pod/planted")
@@ -97,7 +97,7 @@ def test_a_clone_is_wiped_alone_and_a_control_plane_keeps_no_secret(cluster):
     W3.shell("base64 --decode | tar x -C /", stdin=files)
     before = state_of(W2)
     cluster.refuses("site").says("w3: is a copy of w2.*remove_node.* -e remove=w3")
-    cluster.run("remove_node", remove="w3").says("is a copy of w2, which is left alone")
+    cluster.run("remove_node", remove="w3", cluster_measure="false").says("is a copy of w2, which is left alone")
     assert state_of(W2) == before and not W3.exists("/etc/kubernetes/kubelet.conf")
 
     cluster.run("site").says("^  cp3  +joined as a control plane$")

@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ou
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy, recording
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import origin_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import origin_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,

@@ -32,7 +32,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import own_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, MANIFESTS, ApiServer, flag, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    API_SERVER_MANIFEST,
+    KUBELET_FILES,
+    MANIFESTS,
+    ApiServer,
+    flag,
+    read_api_server,
+)
 
 # Has the time at which the last shutdown began to stop pods, for the report of `reboot`.
 SERVED_UNTIL = "var/lib/quorum-kubeadm/served-until"

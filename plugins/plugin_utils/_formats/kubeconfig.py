@@ -12,7 +12,7 @@ import stat
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import Origin, origin_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import Origin, origin_of
 
 MODE = 0o600
 OWN_FILE = "write the path of a file of its own"

@@ -330,6 +330,14 @@ def was_removed(host: Host, request: Request) -> bool:
     return not has_node and not any(is_place_of(member, host) for member in members)
 
 
+def unused(request: Request, hosts: Sequence[Host], copies: Mapping[str, str]) -> set[str]:
+    """The hosts that a rolling procedure neither works on nor asks for anything: they have left the cluster, or have not joined it yet."""
+    if not (request.procedure.walks and request.cluster):
+        return set()
+    clean = {host.host for host in hosts if (host.node or host.etcd_only) and host.state == "clean" and not host.in_service}
+    return clean | {host.host for host in hosts if not host.in_run and (host.host in copies or was_removed(host, request))}
+
+
 def may_serve(host: Host) -> bool:
     """Tell whether a host is a control plane that belongs to a cluster, as far as is known."""
     return host.control_plane and host.state in (None, "control_plane")

@@ -27,15 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_varia
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES, EtcdTopology
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import (
-    Host,
-    is_place_of,
-    leaving_hosts,
-    may_serve,
-    members_of,
-    resolve_hosts,
-    was_removed,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, members_of, resolve_hosts, unused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.copies import copies, without_copied_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families, virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings, proxy_timings
@@ -483,12 +475,7 @@ def look(request: Request, inputs: Inputs) -> Situation:
     inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
     request = replace(request, groups=inventory)
     leaving = leaving_hosts(request, hosts)
-    gone = {host.host for host in leaving}
-    if request.procedure.walks and request.cluster:
-        # Who has left the cluster, or has not joined it yet, is neither worked on nor asked for anything.
-        gone |= {host.host for host in hosts if (host.node or host.etcd_only) and host.state == "clean" and not host.in_service}
-        gone |= {host for host in originals if host not in request.run}
-        gone |= {host.host for host in hosts if not host.in_run and was_removed(host, request)}
+    gone = {host.host for host in leaving} | unused(request, hosts, originals)
     staying = [host for host in hosts if host.host not in gone]
     # Without a control plane that belongs to it, there is no cluster to be planned. The checks say so.
     if any(map(may_serve, staying)):

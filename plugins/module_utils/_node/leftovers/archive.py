@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import gzip
 import hashlib
-import os
 import shutil
 import tarfile
 from pathlib import Path
@@ -59,8 +58,6 @@ def accept(name: str, expected: str, root: Path) -> Path:
     if checksum(arrived) != expected:
         arrived.unlink()
         raise Refused(f"the files of {name} were damaged on their way, and are still on {name}: run the same command again")
-    with arrived.open("rb") as file:
-        os.fsync(file.fileno())
     path.parent.mkdir(mode=0o700, exist_ok=True)
     atomic.replace(arrived, path)
     return path

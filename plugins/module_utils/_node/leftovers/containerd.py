@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import fcntl
-import os
 import re
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
@@ -27,16 +27,18 @@ def _database(root: Path) -> Path:
 
 
 def _overwrite_unused(path: Path) -> None:
-    with path.open("r+b") as file:
+    with path.open("rb") as file:
         if not take_lock(fcntl.flock, file.fileno(), PATIENCE):
             raise Refused(f"{path} is in use although {UNIT} is stopped: end the process that has it open, and run the same command again")
         try:
             unused = Pages(file).unused()
         except MALFORMED:
             raise Refused(f"{path} is damaged, and may contain Secrets: stop containerd, delete {path.parents[1]}, and run the same command again") from None
+        content = bytearray(file.read())
         for place, length in unused:
-            os.pwrite(file.fileno(), bytes(length), place)
-        os.fsync(file.fileno())
+            content[place : place + length] = bytes(length)
+        # In place, so that the old blocks go, and the lock holds. The pages in use get the bytes that they have.
+        atomic.overwrite(path, bytes(content))
 
 
 def forget_containers(runner: Runner, root: Path) -> None:

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_sna
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import POD_LOGS, STORED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import apt_sources, package_proxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 # Of the others, only lines are the collection's.
@@ -30,7 +30,6 @@ SETTINGS = (
     *(f"etc/apt/sources.list.d/{name}.sources" for name in ("kubernetes", "containerd")),
     *(f"etc/yum.repos.d/{name}.repo" for name in ("kubernetes", "containerd", "docker-ce")),
 )
-APT_LOGINS = "etc/apt/auth.conf.d/quorum-kubeadm-"
 LOGIN = re.compile(r"://[^/@\s]+@|PRIVATE KEY-----|^\s*[\"']?(authorization|auth|identitytoken|(proxy_)?password)[\"']?\s*=", re.IGNORECASE | re.MULTILINE)
 
 
@@ -59,9 +58,10 @@ def _has_login(path: Path) -> bool:
 
 def _logins(root: Path) -> Iterator[Path]:
     yield from (root / path for path in SETTINGS if _has_login(root / path))
-    for path in sorted(root.glob(f"{APT_LOGINS}*.conf")):
+    for name in ("kubernetes", "containerd"):
+        login = root / apt_sources.LOGINS.format(name=name)
         # Without its login, the repository would fail every update.
-        yield from (root / f"etc/apt/sources.list.d/{path.stem.rpartition('-')[2]}.sources", path)
+        yield from (root / f"etc/apt/sources.list.d/{name}.sources", login) if login.exists() else ()
     for registry in sorted((root / registries.DIRECTORY.lstrip("/")).glob("*")):
         yield from [registry] if any(map(_has_login, _files(registry))) else ()
     # The owner's own has settings that nothing would write again.

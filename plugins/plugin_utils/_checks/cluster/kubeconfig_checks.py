@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_origin import Origin, origin_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import Origin, origin_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
