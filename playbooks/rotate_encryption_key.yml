@@ -9,8 +9,9 @@
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
-  vars:
+  vars: &searches
     plan: "{{ planned.plan }}"
+    searching: "{{ plan.encryption.members or plan.encryption.encrypts | ternary([plan.primary], []) }}"
   tasks:
     # Also if nothing is to be rotated: the last lines say which keys are unused.
     - name: Check in etcd that the keys of all objects are known
@@ -24,18 +25,20 @@
       quorum.kubeadm.etcd_old_values:
         layout: "{{ plan.encryption.described }}"
         prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
-      when: inventory_hostname in plan.encryption.members
+      when: inventory_hostname in searching
       register: __searched
 
     - name: Decide whether the objects are rewritten
       ansible.builtin.set_fact:
         __rewrites: "{{ plan.encryption.described | length > 0 and (plan.todo + old_values) | length > 0 }}"
       vars:
-        old_values: "{{ plan.encryption.members | map('extract', hostvars, ['__searched', 'found']) | flatten }}"
+        old_values: "{{ searching | map('extract', hostvars, ['__searched', 'found']) | flatten }}"
 
     - name: Say why the objects are rewritten although the keys stay
       ansible.builtin.debug:
-        msg: "Plan: rewrite the objects and erase the old values from etcd's files, since on {{ inventory_hostname }} {{ __searched.found | first }}."
+        msg: >-
+          Plan: rewrite the objects{{ plan.encryption.members | ternary(' and erase the old values', '') }},
+          since on {{ inventory_hostname }} {{ __searched.found | first }}.
       when: plan.todo | length == 0 and __searched.found | default([]) | length > 0
 
     - name: Check that all objects can be rewritten
@@ -110,15 +113,14 @@
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
-  vars:
-    plan: "{{ planned.plan }}"
+  vars: *searches
   tasks:
     # A member that falls behind gets the database of another, which may not have had its turn.
     - name: Check that no old value has come back
       quorum.kubeadm.etcd_old_values:
         layout: "{{ plan.encryption.described }}"
         prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
-      when: __rewrites and inventory_hostname in plan.encryption.members and not ansible_check_mode
+      when: __rewrites and inventory_hostname in searching and not ansible_check_mode
       register: __searched
 
     - name: Fail if one has

@@ -21,7 +21,7 @@ extends_documentation_fragment:
 options:
   state:
     description:
-      - V(found) searches the files, and changes nothing.
+      - V(found) searches the files, and changes nothing. On a control plane without a member, it reads the objects from etcd instead.
       - V(noted) returns the present moment of etcd, after O(settle) seconds.
       - V(erased) compacts the history before O(moment), defragments the member and deletes the segments of its WAL up to then. It fails if a search then
         finds anything.
@@ -84,7 +84,7 @@ from typing import Any, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, scheduled_snapshots, stored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import old_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import HANDED_OVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import KEPT, STAGED
@@ -104,7 +104,8 @@ def work(params: Mapping[str, Any], check_mode: bool, root: Path = Path("/")) ->
     if own is None:
         if state == "noted" or (root / ETCD_MANIFEST).exists():
             raise Refused(f"/{ETCD_MANIFEST} does not say where etcd has its data: give it the flag --data-dir and no --config-file, and run again")
-        return {"changed": False, "found": [], "copies": copies(own, root)}
+        live = stored_objects.old_live_value(root, params["layout"]) if state == "found" else None
+        return {"changed": False, "found": [f"etcd has {live}"] if live else [], "copies": copies(own, root)}
     if state == "noted":
         moment = old_values.now(own.client_url, etcd.client(root))
         time.sleep(0 if check_mode else params["settle"])

@@ -141,9 +141,19 @@ def _records(file: Path, prefix: str) -> Iterator[tuple[str, bytes]]:
 
 def old_value_in(file: Path, prefix: str, layout: Layout) -> str | None:
     """Name a value in a file of etcd that the layout would encrypt, and that is stored otherwise: live, in the history, in a free page or in the WAL."""
+    return _old_value(_records(file, prefix), prefix, layout)
+
+
+def old_live_value(root: Path, layout: Layout) -> str | None:
+    """The same among the objects themselves, which is all that an external etcd shows."""
+    prefix, objects = read_objects(root)
+    return _old_value(((key[len(prefix) + 1 :], value) for key, value in objects), prefix, layout)
+
+
+def _old_value(records: Iterable[tuple[str, bytes]], prefix: str, layout: Layout) -> str | None:
     writers = {name: providers[0] for name, providers in layout.items() if providers[0] != PLAIN}
     groups = {name.partition(".")[2] for name in writers} - {""}
-    for path, value in _records(file, prefix):
+    for path, value in records:
         if any(name in writers and not _reads(writers[name], value) for name in _resources(path, value, groups)):
             return f"{prefix}/{path} ({_stored_with(value) if value.startswith(ENCRYPTED) else 'not encrypted'})"
     return None

@@ -107,3 +107,9 @@ def test_a_value_that_remains_is_a_failure(tmp_path: Path) -> None:
 def test_a_host_without_a_member_only_has_copies(tmp_path: Path) -> None:
     copy = put(tmp_path, "etc/kubernetes/tmp/kubeadm-backup-etcd-2026/db").parent
     assert etcd_old_values.work(ERASE, False, tmp_path) == {"changed": False, "found": [], "copies": [str(copy)]}
+
+
+@pytest.mark.parametrize(("value", "found"), [(b"k8s\0", ["etcd has /own/secrets/a/b (not encrypted)"]), (b"k8s:enc:secretbox:v1:new:", [])])
+def test_of_an_external_etcd_the_objects_are_read(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, value: bytes, found: list[str]) -> None:
+    monkeypatch.setattr(stored_objects, "read_objects", lambda _root: ("/own", [("/own/pods/a/b", b"k8s\0"), ("/own/secrets/a/b", value)]))
+    assert etcd_old_values.work({**ERASE, "state": "found"}, False, tmp_path)["found"] == found
