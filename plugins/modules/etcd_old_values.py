@@ -118,7 +118,7 @@ def work(params: Mapping[str, Any], check_mode: bool, root: Path = Path("/")) ->
         if left := old_values.find(files, params["prefix"], params["layout"]):
             raise Refused(
                 f"old values remain: {'; '.join(left)}. Move a file that is not etcd's own elsewhere. If the API does not list an object, install its "
-                "CustomResourceDefinition again, or delete it with `etcdctl del` (docs/operations/etcd.md)"
+                "CustomResourceDefinition again, or delete its key from etcd (docs/operations/etcd.md#run-etcdctl)"
             )
     return {"changed": True, "copies": copies(own, root)}
 

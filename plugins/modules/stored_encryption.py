@@ -84,7 +84,7 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
     if found.needed:
         advice = (
             "Keep the key in the inventory, and run quorum.kubeadm.rotate_encryption_key again. If the API does not list an object, first install its "
-            "CustomResourceDefinition again, or delete it with `etcdctl del` (docs/operations/etcd.md)"
+            "CustomResourceDefinition again, or delete its key from etcd (docs/operations/etcd.md#run-etcdctl)"
             if there["flag"] == FILE
             else "Keep that provider in the file, after the one that is to write, until `kubectl get RESOURCE -A -o json | kubectl replace -f -` has succeeded"
         )
