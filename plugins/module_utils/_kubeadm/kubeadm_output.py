@@ -52,7 +52,7 @@ _REDACTIONS = [
         (r"(?<![A-Za-z0-9+/=\\\s])[A-Za-z0-9+/=\\\s]+(-----END\s[A-Z\s]*PRIVATE\sKEY-----)", r"<redacted>\1"),
         # Base64 of "-----BEGIN ", but of no certificate and no public key.
         (r"LS0tLS1CRUdJTi(?!BDRVJUSUZJQ0FUR|BQVUJMSUMg)[A-Za-z0-9+/=]+", "<redacted>"),
-        (r"eyJ[\w-]+\.[\w-]+\.[\w-]+", "<redacted>"),
+        (r"eyJ(?:(?!eyJ)[\w-])*\.[\w-]+\.[\w-]+", "<redacted>"),
         (r"([a-z0-9]{6}\.)[a-z0-9]{16}(?![a-z0-9])", r"\1<redacted>"),
         (r"(?<![0-9A-Fa-f])(?<!sha256:)(?<!SHA256:)[0-9A-Fa-f]{64,}", "<redacted>"),
         # Cut off tokens and keys, which kubeadm prints behind these words or alone on a line.

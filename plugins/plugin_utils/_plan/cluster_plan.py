@@ -106,7 +106,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
     resolves_to = situation.endpoint_type.resolves_to if _has_name(situation) else lambda _view: ""
     version = situation.version_of(host)
     # kubeadm needs no names in /etc/hosts, and the owner's lines may have other addresses for them.
-    named = [] if situation.inputs.kubeadm_defaults or host.etcd_only else situation.nodes
+    named = [] if situation.inputs.kubeadm_defaults or host.etcd_only else [*situation.control_planes, *[host] * (not host.control_plane)]
     return PlannedNode(
         inputs=without_secrets(host.inputs),
         name=host.name,
@@ -125,7 +125,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         endpoint_address=resolves_to(view),
         endpoint_address_joined=resolves_to(view._replace(serves=host.control_plane)),
         # Its own and the control planes' names: so a new worker is nothing that another node has to learn of.
-        hosts_entries=[HostsEntry(name=other.name, address=str(other.address)) for other in named if other.address and (other.control_plane or other is host)],
+        hosts_entries=[HostsEntry(name=other.name, address=str(other.address)) for other in named if other.address],
         sysctls=_sysctls(host, situation),
         modules_to_load=host_needs.modules_to_load(situation.inputs, host),
         packages=host_needs.packages_to_install(situation.inputs, host),
