@@ -19,6 +19,7 @@ from urllib.parse import urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic, login_of, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import Redirects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
@@ -60,7 +61,7 @@ def _get(url: str, login: Mapping[str, str], proxy: Mapping[str, str]) -> bytes:
     request = urllib.request.Request(url, headers={"Authorization": f"Basic {basic(login)}"} if login else {})
     try:
         with urllib.request.build_opener(handler, Redirects).open(request, timeout=SECONDS) as answer:
-            return bytes(answer.read())
+            return read_stream(answer)
     except (OSError, http.client.HTTPException) as error:
         raise Refused(f"Helm cannot be downloaded from {url}: {error}; correct cluster_helm_version, or write a mirror into cluster_helm_url") from None
 

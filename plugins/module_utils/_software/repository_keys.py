@@ -19,6 +19,8 @@ from urllib.parse import quote, urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, with_login, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
@@ -158,7 +160,7 @@ def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
         os.environ.update({"http_proxy": proxy, "https_proxy": proxy, "no_proxy": ""})
     try:
         with opened(fetch, url, timeout=30, use_proxy=proxy != DIRECT, http_agent="quorum.kubeadm") as answer:
-            text: str = answer.read().decode("ascii", "replace")
+            text = read_stream(answer, INPUT).decode("ascii", "replace")
     except (*DOWNLOAD_FAILURES, ValueError) as error:
         raise Refused(f"{without_login(url)} leads to no key: {error}") from error
     finally:
