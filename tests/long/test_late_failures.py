@@ -54,13 +54,13 @@ def test_the_static_cpu_policy_is_applied_and_taken_off(cluster):
     ("settings", "words"),
     [
         ({"enforceNodeAllocatable": ["pods", "system-reserved"], "systemReservedCgroup": "/absent"}, "the kubelet keeps exiting"),
-        ({"resolvConf": "/etc/absent.conf"}, "starts no pods after the change: .*absent.conf"),
+        ({"podPidsLimit": 1}, "starts no pods after the change"),
     ],
     ids=["exits", "no-pods"],
 )
 def test_a_kubelet_that_fails_late_gets_its_settings_back(cluster, settings, words):
     before, starts = checksums(KUBELET), started("kubelet")
-    cluster.fails("reconfigure", cluster_kubelet_config={**LABS_KUBELET, **settings}).says(words, BACK)
+    cluster.fails("reconfigure", cluster_kubelet_config={**LABS_KUBELET, **settings}, cluster_measure=False).says(words, BACK)
     assert checksums(KUBELET) == before
     assert len(restarted("kubelet", starts)) == 1
     cluster.run("reconfigure")
@@ -78,7 +78,7 @@ def test_a_containerd_that_starts_no_pods_gets_its_configuration_back(cluster):
 
 
 def test_repair_lets_a_kubelet_write_a_new_checkpoint(cluster):
-    W2.shell("systemctl stop kubelet && sed -i s/none/static/ /var/lib/kubelet/cpu_manager_state && systemctl start kubelet")
+    W2.shell("systemctl stop kubelet && sed -i s/none/static/g /var/lib/kubelet/cpu_manager_state && systemctl start kubelet")
     found = cluster.fails("repair").says("w2: the kubelet refuses its checkpoint cpu_manager_state")
     cluster.follow(found, "repair").succeeds()
     assert policies() == ["none"] * len(NODES)
