@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import DocumentsAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.stored_documents import without_damaged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.stored_documents import without_damaged
 
 
 class ActionModule(DocumentsAction):

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lost_keys import Group, has_key, layout_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, Layout, readers
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import seen_in
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
@@ -63,7 +63,8 @@ def _remedy(facts: Facts, groups: Sequence[Group], lacking: Sequence[str], layou
         back = f"encryption is off: describe it in the inventory again, with {name}, and run `ansible-playbook quorum.kubeadm.reconfigure`"
     else:
         back = f"add the provider {kind} with {name} to {listed(sorted(filter(None, flags)))} again, after the first one"
-    otherwise = f"{listed(holders)} still {verb(holders, 'has', 'have')} it" if holders else f"If it is lost for good, add -e {DELETE}={name}, which deletes them"
+    otherwise = f"If it is lost for good, add -e {DELETE}={name}, which deletes the objects"
+    otherwise = f"It is still on {listed(holders)}" if holders else otherwise
     return f"restart no API server, since it would not become ready; {back}. {otherwise}", "", None
 
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.stored_documents import DAMAGED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.stored_documents import DAMAGED
 
 DOCUMENTS = {"cluster": known.KUBEADM_CONFIG, "kubelet": known.KUBELET_CONFIG, "kube_proxy": known.PROXY_CONFIG}
 COSTS = {

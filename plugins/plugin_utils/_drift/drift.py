@@ -24,14 +24,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, wording
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version, other_program
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import differs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
@@ -159,14 +158,9 @@ def _versions(seen: Seen) -> Iterator[Difference]:
     if kept and kept != wanted:
         yield Difference("Kubernetes", "", kept, wanted, "upgrade")
     for host, planned in seen.members.items():
-        running, installed = seen.nodes.get(planned["name"], {}).get("version"), seen.found[host]["kubelet"]["version"]
-        # A restore has replaced the program since it was read.
-        kubelet = next((one for one in (running, None if running and seen.plan.get("restore") else installed) if differs(one, wanted)), None)
-        if kubelet:
-            yield Difference("kubelet version", host, kubelet, wanted, "upgrade")
-        elif differs(kubeadm := seen.files.get(host, {}).get("kubeadm"), wanted):
-            # It renders the files, which therefore cannot be compared.
-            yield Difference("kubeadm version", host, str(kubeadm), wanted, "upgrade")
+        running, kubeadm = seen.nodes.get(planned["name"], {}).get("version"), seen.files.get(host, {}).get("kubeadm")
+        if other := other_program(wanted, running, seen.found[host]["kubelet"]["version"], kubeadm, bool(seen.plan.get("restore"))):
+            yield Difference(f"{other[0]} version", host, other[1], wanted, "upgrade")
         control_plane = control_plane_version(seen.files[host]) if planned["control_plane"] and host in seen.files else None
         if control_plane and control_plane != wanted:
             yield Difference("control plane version", host, control_plane, wanted, "upgrade")

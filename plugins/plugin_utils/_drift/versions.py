@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import differs
 
 
 def control_plane_version(answer: Mapping[str, Any]) -> str | None:
@@ -18,3 +19,10 @@ def control_plane_version(answer: Mapping[str, Any]) -> str | None:
     manifest = next((file["there"] for file in answer["files"] if file["path"] == f"/{MANIFESTS}/kube-apiserver.yaml"), None)
     tag = re.search(r"^\s+image: \S+:v(\d+\.\d+\.\d+)\S*$", emulation.reverted(manifest or ""), re.MULTILINE)
     return tag.group(1) if tag else answer.get("kubeadm")
+
+
+def other_program(wanted: str, running: str | None, installed: str | None, kubeadm: str | None, is_restored: bool) -> tuple[str, str] | None:
+    """The kubelet, or else kubeadm, with its version if that is not the wanted one. Such a node's files cannot be compared."""
+    # A restore has replaced the kubelet's program since it was read.
+    programs = (("kubelet", running), ("kubelet", None if running and is_restored else installed), ("kubeadm", kubeadm))
+    return next(((name, version) for name, version in programs if version and differs(version, wanted)), None)
