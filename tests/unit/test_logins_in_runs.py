@@ -29,6 +29,7 @@ def test_a_module_is_told_not_to_log_and_nothing_is_shown(tmp_path: Path, url: s
     tasks = [{"quorum.kubeadm.repository_probe": {"repositories": [{"url": "{{ url }}"}]}}]
     (tmp_path / "own.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
     done = run_without_modules(tmp_path, "-i", "hosts.yml", "own.yml", "-vvvv", "--diff")
-    assert done.returncode == 0 and "a = https://***@mirror" in done.stdout and not re.search("zq1:|:zq2|zq3@", done.stdout + done.stderr), done.stdout + done.stderr
+    output = done.stdout + done.stderr
+    assert done.returncode == 0 and "a = https://***@mirror" in output and not re.search("zq1:|:zq2|zq3@", output), output
     sent = (tmp_path / "sent").read_text()
     assert url in sent and re.search('"_ansible_no_log": ?true', sent)

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked_message
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import intercept
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import commands, invocation
@@ -85,7 +86,7 @@ def complete_all_commands() -> None:
 
 def print_lines(lines: Iterable[str], color: str | None = None) -> None:
     for line in lines:
-        Display().display(with_commands(line), color=color)
+        Display().display(with_commands(masked_message(line)), color=color)
 
 
 def refuse(text: str, reason: str | int) -> dict[str, Any]:

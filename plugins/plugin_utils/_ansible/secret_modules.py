@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked_message
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction, has_logins, require_secrecy, unlogged
 
@@ -40,6 +41,9 @@ class DocumentsAction(SecretAction):
 
 def hidden(result: dict[str, Any]) -> dict[str, Any]:
     """Return the result of an action so that Ansible shows it only where kubeadm's documents in it have no secrets, and no URL has a login."""
+    if has_logins(result.get("warnings")):
+        # Ansible prints these of a hidden result too.
+        result = {**result, "warnings": [masked_message(one) if isinstance(one, str) else one for one in result["warnings"]]}
     return always_hidden(result) if without_secrets(result) != result or has_logins(result) else {**result, "_ansible_no_log": False}
 
 

@@ -11,6 +11,7 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network, as_address, as_network, is_dns_name, is_numeric_name, release
@@ -274,7 +275,7 @@ def _architectures(value: list[str]) -> Iterator[Fault]:
 def _images(value: list[str]) -> Iterator[Fault]:
     for image in value:
         if not re.fullmatch(r"([\w.-]+(:\d+)?/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]*)?(@sha256:[0-9a-f]{64})?", image):
-            yield f"{re.sub('[^/]*@(?!sha)', '', image)!r} is not the name of an image", "write it as in a pod, such as docker.io/library/nginx:1.29"
+            yield f"{re.sub('[^/]*@(?!sha)', '', masked(image))!r} is not the name of an image", "write it as in a pod, such as docker.io/library/nginx:1.29"
 
 
 def _download_mirrors(value: dict[str, str]) -> Iterator[Fault]:

@@ -103,3 +103,8 @@ def masked(value: Any) -> Any:
         return value
     parts = map(_split, _NEXT_URL.split(value))
     return re.sub(IN_TEXT, MASK, "".join(scheme + (login and f"{MASK}@") + rest for scheme, login, rest in parts))
+
+
+def masked_message(message: str) -> str:
+    """Return a message with MASK for the login of each URL in it. Advice may have [USER:PASSWORD@] in that place."""
+    return re.sub(r"\b\w{1,16}://(?!\[USER)\S+", lambda url: masked(url[0]), message) if "@" in message else message

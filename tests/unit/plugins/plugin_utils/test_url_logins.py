@@ -12,8 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls import logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden, is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import holds_urls, read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
@@ -124,3 +127,14 @@ def test_another_at_sign_is_no_login(text: str) -> None:
 )
 def test_a_url_gets_back_only_its_own_login(planned: Any, given: Any, right: Any) -> None:
     assert restored(planned, given) == right
+
+
+def test_a_login_in_a_field_of_kubernetes_is_passed_on_and_not_shown(monkeypatch: pytest.MonkeyPatch) -> None:
+    plan = make_plan(request(inputs={"cluster_kubelet_config": {"staticPodURL": URL}}))
+    result = hidden({"plan": plan, "warnings": [f"{URL} is odd"]})
+    assert URL in json.dumps(result["plan"]) and is_hidden(result) and result["warnings"] == ["https://***@mirror.example.org/k8s is odd"]
+    printed: list[str] = []
+    monkeypatch.setattr(Display(), "display", lambda line, **_options: printed.append(line))
+    advice = "https://m.test: refused; write https://[USER:PASSWORD@]HOST, or ask a@example.org"
+    print_lines(["-e remove=s3://zq1:zq2/zq3@m.test/a: no such node", advice])
+    assert printed == ["-e remove=s3://***@m.test/a: no such node", advice]
