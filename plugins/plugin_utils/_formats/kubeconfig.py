@@ -12,6 +12,7 @@ import stat
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import Origin, origin_of
 
 MODE = 0o600
@@ -53,7 +54,11 @@ def unwritable(path: Path) -> str:
 
 def read(path: Path) -> str:
     """The text of whatever file is there; empty without one."""
-    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
+    if not path.is_file():
+        return ""
+    with path.open(encoding="utf-8", errors="replace") as file:
+        # So much is enough to see that it is no kubeconfig of ours.
+        return file.read(INPUT.size)
 
 
 def fault(path: Path, wanted: Origin | None = None) -> tuple[str, str] | None:
