@@ -102,7 +102,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "encryption": {"readable": dict.fromkeys(nodes, {}), "written": {}, "described": {}, "unused": ["/etc/key"]},
         "kubeadm": dict.fromkeys(["cluster_configuration", "kubelet_configuration", "kube_proxy_configuration"], {}),
         "kubelet_certificates": {"requested": True},
-        "containerd": {"source": "repository", "systemd_cgroup": True},
+        "containerd": {"source": "repository", "version": "", "systemd_cgroup": True},
         "http_proxy": {"direct": [], "exceptions": []},
         "left_behind": {"hosts": [], "nodes": [], "notice": ""},
         "lease": {"run": "this", "left": False},
@@ -145,9 +145,9 @@ def visits(procedure: str) -> dict[str, Any]:
     return {"ansible.builtin.import_playbook": "quorum.kubeadm.visits", "vars": {"work": f"../{procedure}/work.yml"}}
 
 
-def assert_reported(done: Run, lost: list[int]) -> None:
-    """The run reaches its last play, marks the Lease, and fails with a line for each node that lost a connection."""
-    assert done.code != 0 and done.calls.get("primary") == ["procedure_lease:marked"], done.output
+def assert_reported(done: Run, lost: list[int], lease: str = "marked") -> None:
+    """The run reaches its last play, releases the Lease, and fails with a line for each node that lost a connection."""
+    assert done.code != 0 and done.calls.get("primary") == [f"procedure_lease:{lease}"], done.output
     last = done.output.rpartition("TASK [")[2]
     assert [number for number in [0, *lost] if f"n{number}: " in last] == lost and "Connection reset by peer" in last, done.output
 
@@ -198,7 +198,8 @@ def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_leas
     hosts["all"]["vars"]["__rewrites"] = True
     done = run(tmp_path, [{**play, "hosts": "workers"}, END], hosts, playbook)
     assert done.calls["1"] == [module], done.output
-    assert_reported(done, [1])
+    # A download has touched no node.
+    assert_reported(done, [1], "marked" if playbook == "rotate_encryption_key.yml" else "free")
 
 
 def test_a_failed_download_names_the_node_that_an_earlier_run_left_cordoned(tmp_path: Path) -> None:
