@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import with_endpoint
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import documents_in, with_encryption
 
 
 class ActionModule(SecretAction):
@@ -31,7 +31,7 @@ class ActionModule(SecretAction):
         if arguments.get("archive"):
             try:
                 archive = vault.opened_archive(self._loader, arguments["archive"], arguments.get("identity"))
-                documents = archive.contents["cluster"]["documents"]
+                documents = documents_in(archive)
                 described = arguments.get("cluster_configuration", {})
                 etcd = described.get("etcd") or {}
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):

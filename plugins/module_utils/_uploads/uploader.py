@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError, parse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd, etcd_lock, etcd_snapshot, external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -87,6 +88,14 @@ def _healthy_member(root: Path) -> tuple[ssl.SSLContext, str]:
     return context, etcd.first_healthy(etcd.asker_with(context, ETCD_ANSWER), urls)
 
 
+def require_configuration(found: Mapping[str, Any]) -> None:
+    """A cluster works without it, so its archives would replace all that can be restored."""
+    with contextlib.suppress(YamlError):
+        if found["name"] and found["version"] and parse(found["documents"]["cluster"]):
+            return
+    raise Refused("the ConfigMap kubeadm-config is missing or damaged, so an archive could not be restored: run quorum.kubeadm.repair")
+
+
 def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> archive.Description:
     database = path.with_name("etcd.db")
     context, url = _healthy_member(root)
@@ -95,8 +104,7 @@ def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Pa
         written = etcd.patiently(lambda: etcd_snapshot.fetch(url, database, context, copies=2))
     require_usable(database)
     contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
-    if not contents["cluster"]["documents"]["cluster"]:
-        raise Refused("the ConfigMap kubeadm-config is missing, without which an archive cannot be restored: run quorum.kubeadm.repair")
+    require_configuration(contents["cluster"])
     snapshot = {"taken": taken.strftime(archive.TIME), "revision": etcd_snapshot.revision(database), "size": database.stat().st_size, "sha256": written.sha256}
     description = archive.describe({**snapshot, "keys": None}, contents["cluster"], socket.gethostname(), ca_hash, PART, encrypted=False)
     with encrypting(path, recipients) as pipe:

@@ -55,9 +55,14 @@ def from_archive(path: str, decrypt: Cipher, identity: str = "", scratch: str = 
 
 def _is_document(text: str | None) -> bool:
     try:
-        return text is None or (not yaml_excess(text, INPUT) and isinstance(yaml.safe_load(text), dict))
+        return isinstance(text, str) and not yaml_excess(text, INPUT) and isinstance(yaml.safe_load(text), dict)
     except (yaml.YAMLError, ValueError):
         return False
+
+
+def documents_in(archive: Archive) -> dict[str, str | None]:
+    """kubeadm's documents. One that an edit in the cluster had broken counts as missing, as it does in a living cluster."""
+    return {name: text if _is_document(text) else None for name, text in archive.contents["cluster"]["documents"].items()}
 
 
 def snapshot_in(archive: Archive) -> Snapshot:
@@ -67,7 +72,8 @@ def snapshot_in(archive: Archive) -> Snapshot:
     if lacking:
         raise RefusedValue(f"{archive.path} has no {', '.join(lacking)}, which a control plane needs")
     archive.require(SECRETS, cluster, CLUSTER_SHAPE)
-    archive.require(SECRETS, cluster, {"documents": dict.fromkeys(("cluster", "kubelet"), _is_document)})
+    cluster = {**cluster, "documents": documents_in(archive)}
+    archive.require(SECRETS, cluster, {"documents": {"cluster": str}})
     try:
         etcd_ca_hash, ca_certificate, authorities = public_key_pin(files[f"/{ETCD_CA}"]), first_certificate(files[f"/{CA_CERTIFICATE}"]), history(files)
     except ValueError as error:

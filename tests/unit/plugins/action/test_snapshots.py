@@ -99,6 +99,14 @@ def test_there_and_back(tmp_path: Path, printed: list[str]) -> None:
     assert [name for name, _given in host.calls] == ["kubeadm_restore"] and "_files" not in host.calls[0][1]
 
 
+def test_the_inventory_stands_in_for_a_broken_kubelet_configuration(tmp_path: Path) -> None:
+    host, given = Host(tmp_path / "node", "right"), arguments(tmp_path)
+    given["cluster"]["documents"] = {**DOCUMENTS, "kubelet": "maxPods: [77"}
+    path = host.run(snapshot_archive, given)["path"]
+    host.run(kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {}, "kubelet_configuration": {"maxPods": 50}})
+    assert host.calls[-1][1]["kubelet_configuration"] == {"maxPods": 50}
+
+
 def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
     content = bytes(2**22)
     digest = hashlib.sha256(content * 2).digest()

@@ -118,6 +118,15 @@ def test_damage_is_named(tmp_path: Path, words: str) -> None:
     assert words in refusal(packed(tmp_path / "a.tar", DAMAGE[words]))
 
 
+@pytest.mark.parametrize("name", ["kubelet", "kube_proxy"])
+def test_a_config_map_that_an_edit_had_broken_counts_as_missing(tmp_path: Path, name: str) -> None:
+    """A cluster works with it for months, and uploads archives."""
+    broken = {**WHOLE["cluster"], "documents": {**CLUSTER["documents"], name: "mode: [a"}}
+    snapshot = from_archive(str(packed(tmp_path / "a.tar", with_fields("secrets.json", cluster=broken))), cipher(None))
+    assert snapshot["cluster"] and snapshot["cluster"]["documents"] == {**CLUSTER["documents"], name: None}
+    assert restored({**DEAD, **WORKING}, snapshot)["restore"]["path"] == snapshot["path"]
+
+
 @pytest.mark.parametrize("name", ["snapshot.json", "secrets.json", "SHA256SUMS", "files/etc/kubernetes/pki/ca.key", "etcd/00000.gz"])
 @pytest.mark.parametrize("kind", [tarfile.REGTYPE, tarfile.XHDTYPE, tarfile.GNUTYPE_LONGNAME, tarfile.SYMTYPE])
 def test_a_member_of_4_gib_is_not_read(tmp_path: Path, name: str, kind: bytes) -> None:

@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status, uploader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Bucket, Directory
@@ -304,3 +305,17 @@ def test_restore_finds_an_archive_and_asks_for_its_key(encrypted, tmp_path):
         with pytest.raises(Unavailable, match="is not set, and the archive is encrypted"):
             local_archive(said, request(inputs=given), controller)
     assert [place("s3://backups/a"), place("s3:/backups/a")] == [("", "s3://backups/a"), ("s3", "/backups/a")]
+
+
+@pytest.mark.parametrize(
+    "document",
+    [None, "clusterName: lab\n", "clusterName: lab\nkubernetesVersion: v1.37.2\nnetworking: {dnsDomain: cluster.local\n"],
+    ids=["missing", "cut off", "not YAML"],
+)
+def test_nothing_is_uploaded_without_a_configuration_that_restore_can_read(document):
+    def found(text):
+        return parse_cluster([], [{"kind": "ConfigMap", "metadata": {"name": "kubeadm-config"}, "data": {"ClusterConfiguration": text}}])
+
+    uploader.require_configuration(found("clusterName: lab\nkubernetesVersion: v1.37.2\nnetworking: {dnsDomain: cluster.local}\n"))
+    with pytest.raises(Refused, match="kubeadm-config is missing or damaged"):
+        uploader.require_configuration(found(document))
