@@ -76,7 +76,7 @@ def arguments(tmp_path: Path) -> dict[str, Any]:
 @pytest.mark.parametrize(("text", "is_hidden"), [("extraEnvs:\n- name: A\n  value: b\n", True), ("extraArgs:\n- name: v\n  value: '2'\n", False)])
 def test_documents_with_secrets_are_registered_and_not_shown(tmp_path: Path, text: str, is_hidden: bool) -> None:
     host = Host(tmp_path, None)
-    host.answer = {"changed": False, "cluster": {"documents": {"cluster": text}}}
+    host.answer = {"changed": False, "cluster": {**WHOLE["cluster"], "documents": {"cluster": text}}}
     assert host.run(cluster_info, {"timeout": 3}) == {**host.answer, "_ansible_no_log": is_hidden}
     assert host.calls == [("cluster_info", {"timeout": 3})]
 
