@@ -209,7 +209,9 @@ def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
     if goal == "switch":
         back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
         agents = {"ping_budgets": budgets, "wait_for_agents": True} if (budgets := _ping_budgets(inputs, cluster)) else {}
-        return {**(api or back), **agents, **evictions.work(inputs, cluster), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
+        # A visit may change the taint of a control plane, which the label follows.
+        policy = evictions.work(inputs, cluster, expected="evictions" in cluster)
+        return {**(api or back), **agents, **policy, **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
     # site and restore switch nothing on or off in an existing cluster. They wait for CoreDNS later, when there is a pod network.
     is_new = plan["initialise"] or plan["restore"] is not None
     # A first run that was killed before it got here has left one node. A snapshot brings its own DNS, and no obstacle may stop a restore.

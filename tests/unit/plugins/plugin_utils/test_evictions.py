@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import evictions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions as planned
 
 CONTROL_PLANE = "node-role.kubernetes.io/control-plane"
@@ -106,3 +107,12 @@ def test_flags_that_the_inventory_lacks_are_left_to_reconfigure():
     assert next(planned.differences(INPUTS, cluster))[1:] == ("30 s", "300 s")
     assert planned.completion(INPUTS, cluster, expected=True) == {}
     assert planned.work({**INPUTS, "kubeadm_config": FLAGS}, cluster) == {"evictions": {**WANTED, "seconds": 0}}
+
+
+def test_reconfigure_moves_the_label_with_a_taint_that_it_changes():
+    cluster = Cluster()
+    cluster.converge()
+    inputs = {**INPUTS, "pods_use_endpoint": False, "dns_on_every_node": False, "pod_network": "none"}
+    work = dns_and_api.work({"inputs": inputs}, {"evictions": evictions.read(cluster.kubectl)}, "switch")
+    cluster.lists["nodes"][0]["spec"]["taints"] = []
+    assert cluster.converge(**work["evictions"]) and evictions.read(cluster.kubectl)["labelled"] == []
