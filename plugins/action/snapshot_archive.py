@@ -70,7 +70,9 @@ class ActionModule(SecretAction):
             else:
                 snapshot_in(new)
         except RefusedValue as error:
-            raise AnsibleActionFail(f"restore could not use the new archive, so no older one was removed: {error}") from error
+            # Under its own name, it would later count among those that are kept.
+            aside = path.rename(f"{path}.unusable")
+            raise AnsibleActionFail(f"restore could not use the new archive, now {aside.name}, so no older one was removed: {error}") from error
         found = retention(new, given["keep"], decrypt)
         try:
             for old in found.surplus:

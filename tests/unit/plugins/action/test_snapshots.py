@@ -195,7 +195,8 @@ def test_an_archive_that_a_restore_would_refuse_replaces_none(tmp_path: Path) ->
     take(tmp_path, 1, None)
     with pytest.raises(AnsibleActionFail, match="restore could not use the new archive.* documents.cluster"):
         take(tmp_path, 2, None, cluster={**WHOLE["cluster"], "name": "lab", "documents": {**DOCUMENTS, "cluster": None}})
-    assert days(tmp_path) == [1, 2]
+    take(tmp_path, 3, None, keep=2)
+    assert [path.name[10:12] + path.suffix for path in sorted((tmp_path / "archives").iterdir())] == ["01.tar", "02.unusable", "03.tar"]
 
 
 def test_an_archive_is_restored_with_the_endpoint_of_the_inventory(tmp_path: Path) -> None:
