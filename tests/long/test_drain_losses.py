@@ -27,9 +27,10 @@ GATE = "example.org/ready"
 
 def workloads() -> str:
     """Pods of `frail` are ready only when the test says so."""
-    pause = max(name for image in client.get("node/w1")["status"]["images"] for name in image["names"] if "/pause:" in name)
+    (shop,) = next(yaml.safe_load_all(in_use.case("shop.yaml")))["spec"]["template"]["spec"]["containers"]
     pod = {
-        "containers": [{"name": "app", "image": pause}],
+        # Not the image pause: it exits with 0 at SIGTERM, which may complete a Job.
+        "containers": [{"name": "app", "image": shop["image"], "args": ["pause"]}],
         "terminationGracePeriodSeconds": 1,
     }
 
