@@ -34,17 +34,14 @@ class ActionModule(HostAction):
         # With -vvv the connection shows what a command printed; with no_log on the task, nobody would see why it failed.
         with unlogged(self._connection):
             found = self._execute_module(module_name="ansible.builtin.slurp", module_args={"src": arguments["src"]}, task_vars=task_vars)
+        if arguments["state"] == "absent":
+            return {**result, **self._delete(Path(arguments["dest"]), found), "dest": arguments["dest"]}
         if found.get("failed"):
             raise AnsibleActionFail(f"{arguments['src']} cannot be read: {found.get('msg')}")
         text = with_server(base64.b64decode(found["content"]).decode(), arguments["server"])
         dest, admin = Path(arguments["dest"]), origin_of(text)
         try:
             there = read(dest)
-            if arguments["state"] == "absent":
-                changed = origin_of(there).is_copy_of(admin)
-                if changed and not self._task.check_mode:
-                    dest.unlink()
-                return {**result, "changed": changed, "dest": str(dest)}
             changed, warnings = not is_as_wanted(dest, text), []
             is_other = bool(there.strip()) and there != text
             if is_other and (wrong := fault(dest, admin)):
@@ -56,3 +53,15 @@ class ActionModule(HostAction):
         except OSError as error:
             raise AnsibleActionFail(f"{dest} cannot be written on the controller: {error.strerror}") from error
         return {**result, "changed": changed, "dest": str(dest), "warnings": warnings}
+
+    def _delete(self, dest: Path, found: dict[str, Any]) -> dict[str, Any]:
+        """A failure is a result, because Ansible does not apply failed_when to an exception."""
+        if found.get("failed"):
+            return {"failed": True, "msg": f"the host's kubeconfig cannot be read: {found.get('msg')}"}
+        try:
+            changed = origin_of(read(dest)).is_copy_of(origin_of(base64.b64decode(found["content"]).decode(errors="replace")))
+            if changed and not self._task.check_mode:
+                dest.unlink()
+        except OSError as error:
+            return {"failed": True, "msg": f"{dest} cannot be deleted on the controller: {error.strerror}"}
+        return {"changed": changed}

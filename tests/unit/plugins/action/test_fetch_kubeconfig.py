@@ -83,3 +83,12 @@ def test_what_cannot_be_read_or_written(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(AnsibleActionFail, match="config cannot be written on the controller"):
         fetch(tmp_path / "file" / "config")
+
+
+def test_a_deletion_that_fails_has_a_result_for_failed_when(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Ansible does not apply failed_when to an exception, which would end the reset of a broken cluster."""
+    assert fetch(tmp_path / "config", answer={"failed": True, "msg": "file not found"}, state="absent")["failed"]
+    (tmp_path / "config").write_text(KUBECONFIG)
+    assert not fetch(tmp_path / "config", answer={"content": base64.b64encode(b"\xff").decode()}, state="absent")["changed"]
+    monkeypatch.setattr(f"{ActionModule.__module__}.read", MagicMock(side_effect=PermissionError(13, "Permission denied")))
+    assert fetch(tmp_path / "config", state="absent")["failed"]
