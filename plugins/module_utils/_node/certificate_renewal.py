@@ -183,6 +183,9 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
         given = as_stacked(given) if signs_for_etcd else given
         for result in renew(["all"] if every and signs else names, given, runner, root) if names else ():
             stdout, stderr = stdout + result.stdout, stderr + result.stderr
+    # At once: a repeated run no longer has the former one.
+    copies = update_copies(root, check_mode, renewed="admin.conf" in names, former=former)
+    if not check_mode:
         if renew_client:
             renew_kubelet_client(given, runner, root)
         if renew_own:
@@ -191,7 +194,6 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
         if restart:
             kubelet.restart(runner)
             (root / SET_ASIDE).unlink(missing_ok=True)
-    copies = update_copies(root, check_mode, renewed="admin.conf" in names, former=former)
     renewed = [*names, *([KUBELET_CLIENT] if renew_client else []), *([KUBELET_SERVER] if renew_own else [])]
     return Outcome(
         changed=bool(renewed or copies or restart),

@@ -11,6 +11,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -172,6 +173,17 @@ def test_a_copy_that_has_expired_with_the_kubeconfig_is_renewed_with_it(machine:
         machine.renew("admin.conf", days=days)  # type: ignore[arg-type]
         machine.write(f"home/{user}/.kube/config", admin.read_text())
     assert machine.certificates()["copies"] == [str(machine.root / home / ".kube/config") for home in ("root", "home/deploy")]
+
+
+def test_expired_copies_are_renewed_although_the_kubelet_does_not_restart(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A repeated run could no longer tell that they expired with admin.conf."""
+    admin = machine.root / "etc/kubernetes/admin.conf"
+    machine.write("home/deploy/.kube/config", expired := admin.read_text())
+    machine.kubelet(days=-1)
+    monkeypatch.setattr(f"{certificate_renewal.__name__}.kubelet.restart", Mock(side_effect=TimeoutError))
+    with pytest.raises(TimeoutError):
+        machine.certificates()
+    assert (machine.root / "home/deploy/.kube/config").read_text() == admin.read_text() != expired
 
 
 def test_the_kubelets_certificates_that_have_expired(machine: Machine) -> None:
