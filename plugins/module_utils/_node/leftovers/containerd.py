@@ -44,7 +44,8 @@ def _overwrite_unused(path: Path) -> None:
 def forget_containers(runner: Runner, root: Path) -> None:
     """Overwrite those pages. To delete the database would cost the images, of which this may be the only copy."""
     path = _database(root)
-    if not path.is_file():
+    # Without Kubernetes' namespace, it serves somebody else, such as Docker on a proxy.
+    if not path.is_file() or b"k8s.io" not in path.read_bytes():
         return
     # After a killed run it is stopped, and still enabled.
     runs = any(runner(["systemctl", verb, "--quiet", UNIT]).rc == 0 for verb in ("is-active", "is-enabled"))

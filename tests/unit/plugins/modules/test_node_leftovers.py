@@ -161,10 +161,16 @@ def leaf(number: int, is_bucket: bool, value: bytes) -> bytes:
 def test_containerd_forgets_deleted_containers_and_keeps_its_images(hosts: Hosts) -> None:
     """By bbolt's layout: the last transaction has a bucket with a branch to a long value; the one before had the container."""
     metas = [page(at, 4, 0, struct.pack("=IIIIQQQQQ", MAGIC, 2, PAGE, 0, root, 0, 2**64 - 1, 7, number)) for at, root, number in ((0, 2, 8), (1, 3, 9))]
-    used = leaf(3, True, struct.pack("=QQ", 4, 0)) + page(4, 1, 1, struct.pack("=IIQ", 16, 1, 5) + b"k") + leaf(5, False, b"image" * 1000)
+    used = leaf(3, True, struct.pack("=QQ", 4, 0)) + page(4, 1, 1, struct.pack("=IIQ", 16, 1, 5) + b"k") + leaf(5, False, b"k8s.io" * 1000)
     freed = leaf(2, False, SECRET.encode())
     path = lay_out(hosts.leaving, {DATABASE: ""}) / DATABASE
     path.write_bytes(b"".join([*metas, freed, used, freed]))
     hosts.step("delete")
     assert path.read_bytes() == b"".join([*metas, bytes(PAGE), used, bytes(PAGE)])
     assert hosts.ran == ["is-active", "stop", "start"]
+
+
+def test_a_containerd_that_never_served_kubernetes_is_left_alone(hosts: Hosts) -> None:
+    """Such as Docker's on a proxy."""
+    lay_out(hosts.leaving, {DATABASE: "moby"})
+    assert hosts.step("delete")["changed"] and (hosts.ran, hosts.files[DATABASE]) == ([], b"moby")
