@@ -149,8 +149,9 @@ class Lab:
     def clear(self):
         self.remove_containers()
         guests.destroy()
-        # The next cluster may have another endpoint.
-        KUBECONFIG.unlink(missing_ok=True)
+        # The next cluster may have another endpoint. The demo's cluster survives `make test`.
+        for path in (*STATE.glob(f"kubeconfig-*-{machines.NETWORK.name}"), *([KUBECONFIG] if machines.NETWORK == machines.DEMO else ())):
+            path.unlink(missing_ok=True)
 
     def remove_containers(self):
         if self.running:
