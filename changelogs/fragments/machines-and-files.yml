@@ -19,4 +19,5 @@ bugfixes:
   - remove_node - a host whose ``ansible_host`` leads to another machine than that of the node is refused.
   - remove_node, reset - a proxy or etcd host of another cluster is refused. Files of ``cluster_files`` and kubeconfigs on shared storage stay.
   - orderly_shutdown - the shutdown of a cloned machine no longer takes the original's pods out of their Services.
+  - The timers of a cloned control plane or etcd host no longer upload archives, take the Lease, or move etcd's leadership in the original's name.
   - kubeadm_init, kubeadm_join - a ``/root/.kube/config`` with other clusters or logins is no longer replaced.

@@ -44,6 +44,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal import sta
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.activity import LOCK as REPAIR_LOCK
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import ROTATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import require_own_address
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     KUBELET_KUBECONFIG,
     UNFINISHED_MARK,
@@ -171,6 +172,8 @@ class Renewer:
 
     def _in_turn(self) -> None:
         root, spread = self._root, self._settings["interval"] * 0.75
+        if self._server or is_dedicated(root):
+            require_own_address(root, run)
         if self._server:
             turns.take_lease(root, max(spread, STARTING), self._rescue_if_at_risk)
             self._visit()

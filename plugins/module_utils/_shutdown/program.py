@@ -31,15 +31,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import balancer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import own_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
-    API_SERVER_MANIFEST,
-    KUBELET_FILES,
-    MANIFESTS,
-    ApiServer,
-    flag,
-    read_api_server,
-)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import lacking_address
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, MANIFESTS, ApiServer, flag, read_api_server
 
 # Has the time at which the last shutdown began to stop pods, for the report of `reboot`.
 SERVED_UNTIL = "var/lib/quorum-kubeadm/served-until"
@@ -172,12 +165,6 @@ def _hand_over_address(root: Path) -> None:
         _say(f"Another proxy has {given[2]}")
 
 
-def _is_copy(root: Path) -> bool:
-    """A clone has its original's certificate, with which it would take that node's pods out of service."""
-    given = read_node_ip(root) if "--node-ip" in text_of(root / KUBELET_FILES["kubeadm-flags.env"]) else None
-    return given is not None and str(ipaddress.ip_address(given)) not in handover.addresses(_run)
-
-
 def leave(root: Path) -> None:
     """Lead all traffic away, and then stop what has served it. Whatever still runs afterwards is left to systemd."""
     pods: list[KubernetesObject] = []
@@ -222,5 +209,6 @@ def main(command: str, root: Path = Path("/")) -> None:
     """Entry point: `start` or `stop`. To stop or restart only the unit does nothing."""
     if command == "start":
         come_back(root)
-    elif _is_shutting_down() and not _is_copy(root):
+    # A clone has its original's certificate, with which it would take that node's pods out of service.
+    elif _is_shutting_down() and not lacking_address(root, _run):
         leave(root)

@@ -36,6 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import require_own_address
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import TRANSFER, Destination, Directory, destination_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, archives, short_hash, short_id, surplus
@@ -156,6 +157,7 @@ def with_recipients(before: Mapping[str, Any], recipients: Sequence[str], now: d
 
 def upload(settings: Mapping[str, Any], root: Path, since: str = "") -> dict[str, str]:
     """Return what changes in the status."""
+    require_own_address(root, run)
     began, own, destination = _now(), read_control_plane(root), checked_destination(settings, root)
     if missing := shared_keys.missing(shared_keys.read(root)):
         raise Refused(f"this control plane has no {', '.join(missing)}, without which the cluster cannot be restored")

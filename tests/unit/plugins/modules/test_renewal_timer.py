@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import RENEWED_BY_KUBEADM, TIME_FORMAT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal import renewer, status, timing, turns
@@ -132,6 +133,15 @@ def test_one_due_certificate_renews_all_in_one_visit(host):
 def test_it_waits_only_for_a_window_that_comes_in_time(host, days, renewed):
     host.window = NOW + timedelta(days=days)
     assert (host.tick(), host.problem) == (renewed, "")
+
+
+@pytest.mark.parametrize(("days", "renewed"), [(50, 0), (1, 11)])
+def test_a_clone_takes_no_turn_in_its_originals_name(host, monkeypatch, days, renewed):
+    host.leave(days)
+    host.write("var/lib/kubelet/kubeadm-flags.env", 'KUBELET_KUBEADM_ARGS="--node-ip=192.0.2.11"\n')
+    monkeypatch.setattr(handover, "addresses", lambda _run: {"192.0.2.14"})
+    assert (host.tick(), host.lease, {*VISIT} & {*host.steps}) == (renewed, None, set())
+    assert "does not have 192.0.2.11" in host.problem
 
 
 def test_a_closed_gate_changes_nothing_and_shows_until_somebody_renews(host):
