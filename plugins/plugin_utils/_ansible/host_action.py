@@ -14,7 +14,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import bytecode_cache
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login, masked
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login, has_token, masked
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import secrecy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
@@ -63,8 +63,8 @@ def unlogged(connection: Any) -> Iterator[None]:
 
 
 def has_logins(value: Any) -> bool:
-    """Whether a URL anywhere in a value has a login."""
-    return any(map(has_login, texts(value)))
+    """Whether a URL anywhere in a value has a login or a token."""
+    return any(has_login(text) or has_token(text) for text in texts(value))
 
 
 class HostAction(ActionBase):  # type: ignore[misc]  # the base class is untyped

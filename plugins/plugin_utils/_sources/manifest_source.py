@@ -19,7 +19,7 @@ from ansible.module_utils.urls import SSLValidationError, open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file, read_stream
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE, SMALLER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, masked_message, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.redirects import opened
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
@@ -74,10 +74,10 @@ def download(url: str, timeout: float) -> str:
         with opened(open_url, logged_in(_encoded(url), **login) if login else _encoded(url), timeout=timeout, http_agent="quorum.kubeadm") as answer:
             return decoded(read_stream(answer))
     except HTTPError as error:
-        raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
+        raise Unreadable(f"{masked_message(url)} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
     except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, ValueError) as error:
         reason = getattr(error, "reason", None) or error
-        raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead") from error
+        raise Unreadable(masked_message(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead")) from None
 
 
 def texts(path: Path, source: str) -> List[Tuple[str, str]]:
@@ -97,7 +97,7 @@ def texts(path: Path, source: str) -> List[Tuple[str, str]]:
 
 def documents(source: str, timeout: float = 30) -> List[KubernetesObject]:
     """The objects behind a URL or an absolute path; raises ManifestError."""
-    found = [(without_login(source), download(source, timeout))] if is_url(source) else texts(Path(source), source)
+    found = [(masked_message(without_login(source)), download(source, timeout))] if is_url(source) else texts(Path(source), source)
     return [document for name, text in found for document in parse_manifest(text, name)]
 
 

@@ -20,6 +20,8 @@ _SCHEME = re.compile(r"""[\s"'\[]*(?:[\w+]{0,16}:?//+|https?:/?)""", re.IGNORECA
 _SERVER = re.compile(r"(?:[^:]*|\[.*\])(?::\d*)?")
 # What can follow a login, unlike the v1.2 of /repository@v1.2/file.
 _HOST = re.compile(r"(?:[\w.-]+\.[A-Za-z]{2,}|\d+(?:\.\d+){3}|\[[\w:.]+\])(?::\d+)?(?:/|$)|[\w-]+:\d+(?:/|$)")
+# A login in the query, as of GitHub's and GitLab's raw files and of signed URLs.
+_TOKEN = re.compile(r"""([?&][\w-]{0,32}?(?:token|sig|signature|credential|secret|password|key)=)[^&\s"']+""", re.IGNORECASE)
 _NEXT_URL = re.compile(r"""(?<=[\s,"'\[])(?=\w+://)""")
 
 
@@ -47,6 +49,11 @@ def without_login(url: str) -> str:
 def has_login(text: str) -> bool:
     """Tell whether a text is a URL with a login, or contains one."""
     return "@" in text and (without_login(text) != text or bool(re.search(IN_TEXT, text)))
+
+
+def has_token(text: str) -> bool:
+    """Tell whether a text has a URL with a secret in its query."""
+    return "://" in text and bool(_TOKEN.search(text))
 
 
 def is_ambiguous(url: str) -> bool:
@@ -106,5 +113,6 @@ def masked(value: Any) -> Any:
 
 
 def masked_message(message: str) -> str:
-    """Return a message with MASK for the login of each URL in it. Advice may have [USER:PASSWORD@] in that place."""
+    """Return a message with MASK for the login and the token of each URL in it. Advice may have [USER:PASSWORD@] in that place."""
+    message = _TOKEN.sub(rf"\1{MASK}", message) if "://" in message else message
     return re.sub(r"\b\w{1,16}://(?!\[USER)\S+", lambda url: masked(url[0]), message) if "@" in message else message

@@ -15,12 +15,14 @@ import pytest
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls import logins
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden, is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import holds_urls, read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import restored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import documents
 
 from .test_cluster_plan import request
 
@@ -138,3 +140,12 @@ def test_a_login_in_a_field_of_kubernetes_is_passed_on_and_not_shown(monkeypatch
     advice = "https://m.test: refused; write https://[USER:PASSWORD@]HOST, or ask a@example.org"
     print_lines(["-e remove=s3://zq1:zq2/zq3@m.test/a: no such node", advice])
     assert printed == ["-e remove=s3://***@m.test/a: no such node", advice]
+
+
+@pytest.mark.parametrize("query", ["token=zq1", "ref=main&private_token=zq1", "X-Amz-Credential=zq1&X-Amz-Signature=zq2", "sv=1&sig=zq1"])
+def test_a_token_in_a_query_is_not_shown_either(query: str) -> None:
+    url = f"file:///absent/network.yaml?{query}"
+    with pytest.raises(ManifestError, match="absent/network.yaml") as failure:
+        documents(url)
+    assert "zq" not in str(failure.value) + logins.masked_message(f"{url} is wrong")
+    assert is_hidden(hidden({"inputs": [url]})) and not is_hidden(hidden({"inputs": ["https://git.example.org/network.yaml?ref=main"]}))
