@@ -149,7 +149,9 @@ class PacedDrain(Drain):
 
     def _goes_down(self, seen: Observed) -> bool:
         pods = seen.serving
-        if seen.is_degraded or seen.completes or not pods or any(pod["spec"]["nodeName"] not in {self.node, *self._peers} for pod in pods):
+        nodes = {pod["spec"]["nodeName"] for pod in pods}
+        # The outage of a degraded workload is left to the next plan, but that judges each node alone.
+        if (seen.is_degraded and len(nodes) == 1) or seen.completes or not pods or nodes - {self.node, *self._peers}:
             return False
         if len(pods) == 1:
             return not (self._settings.replace_first and self._is_replaced_first(pods[0], seen))

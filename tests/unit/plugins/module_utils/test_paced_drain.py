@@ -327,6 +327,14 @@ def test_a_wave_keeps_the_last_bound_pods_of_a_degraded_workload():
     assert world.least == {"a": 2}
 
 
+def test_a_wave_announces_a_degraded_workload_whose_ready_pods_have_no_other_node():
+    """No plan does, since it judges each node alone."""
+    world = degraded("w1 w1 w2", 1)
+    world.nodes.pop("w3")
+    assert world.module(wave=["w1", "w2"]).unannounced() == ["Deployment shop/a"]
+    assert world.module().unannounced() == []
+
+
 def test_the_last_ready_pod_leaves_when_another_has_recovered():
     world = degraded("w2 w1", 1)
     world.at[200] = lambda: world.pods[0].update(crashes=False)
