@@ -40,8 +40,10 @@ def wait_for_leader(kubectl: Kubectl, root: Path, sleep: Callable[[float], None]
         if static_pods.pids(CONTROLLER_MANAGER, root) != own:
             why = "it has exited during the election"
             break
-        # One that has stopped stays in the Lease until that expires.
-        first = first or lease
+        # One that has stopped stays in the Lease until that expires, which the owner may have set to minutes.
+        if not first:
+            first = lease
+            kubectl.deadline.extend(2 * lease.get("leaseDurationSeconds", 0))
         if lease.get("holderIdentity") and lease["renewTime"] != first.get("renewTime"):
             acquired, renewed = (epoch_seconds(f"{lease[field][:19]}Z") for field in ("acquireTime", "renewTime"))
             if renewed - acquired >= static_pods.STEADY:

@@ -129,17 +129,18 @@ def test_a_static_pod_has_to_keep_its_process(tmp_path, monkeypatch, exits, stay
             static_pods.wait_steady(5, tmp_path, sleep)
 
 
-def wait_for_leader(root, monkeypatch, *looks):
+def wait_for_leader(root, monkeypatch, *looks, duration=0, patience=0.5):
     """Each look is this node's process, and the seconds at which the Lease was acquired and renewed. Returns those that were not needed."""
     left, now = list(looks), [looks[0]]
 
     def kubectl(_argv, _stdin, _seconds):
         now[0] = left.pop(0) if left else now[0]
         acquired, renewed = (f"2027-01-08T10:00:{second:02}.000000Z" for second in now[0][1:])
-        return Result(0, json.dumps({"spec": {"holderIdentity": "cp", "acquireTime": acquired, "renewTime": renewed}}), "")
+        lease = {"holderIdentity": "cp", "acquireTime": acquired, "renewTime": renewed, "leaseDurationSeconds": duration}
+        return Result(0, json.dumps({"spec": lease}), "")
 
     monkeypatch.setattr(static_pods, "pids", lambda component, root: [now[0][0]])
-    controllers.wait_for_leader(Kubectl("admin.conf", Deadline(0.5), kubectl), root, lambda _seconds: None)
+    controllers.wait_for_leader(Kubectl("admin.conf", Deadline(patience), kubectl), root, lambda _seconds: None)
     return left
 
 
@@ -150,6 +151,10 @@ def test_a_controller_manager_has_to_keep_the_lead(tmp_path, monkeypatch):
         wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 35, 35), (7, 50, 51))
     with pytest.raises(static_pods.NotUp, match="it has exited during the election"):
         wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 35, 35), (8, 50, 58))
+
+
+def test_an_election_gets_the_time_that_its_lease_needs(tmp_path, monkeypatch):
+    assert wait_for_leader(tmp_path, monkeypatch, (7, 0, 20), (7, 0, 20), (7, 35, 41), duration=137, patience=0) == []
 
 
 class Cluster:
