@@ -4,7 +4,7 @@
   ansible.builtin.import_tasks: ../nodes/pod_before.yml
   vars:
     serving: "{{ visit.serving }}"
-  when: not node.control_plane or plan.containerd.version not in ['', found.node.containerd.version]
+  when: (not node.control_plane and inventory_hostname in plan.upgrade.nodes) or plan.containerd.version not in ['', found.node.containerd.version]
 
 - name: Run kubeadm upgrade
   quorum.kubeadm.kubeadm_upgrade:
@@ -36,7 +36,10 @@
   vars:
     serving: "{{ visit.serving }}"
     patience: 300
-  when: __visit_pod_before.runs | default(false)
+  # Also on a node that an earlier run has upgraded and left out of service. Otherwise each repetition would break one more node.
+  when: >-
+    __visit_pod_before.runs | default(false)
+    or (inventory_hostname not in plan.upgrade.nodes and plan.containerd.version in ['', found.node.containerd.version])
 
 - name: Check that the node starts pods
   ansible.builtin.assert:
