@@ -18,16 +18,29 @@ NO_PAGE = 2**64 - 1
 MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
 
 
+def checksum(data: bytes) -> int:
+    """FNV-1a with 64 bits, as Sum64 in meta.go."""
+    digest = 0xCBF29CE484222325
+    for byte in data:
+        digest = (digest ^ byte) * 0x100000001B3 % 2**64
+    return digest
+
+
 class Pages:
-    """The last transaction of a database."""
+    """The last whole transaction of a database."""
 
     def __init__(self, file: BinaryIO) -> None:
         self._file = file
-        magic, _version, self._size = self._numbers(16, "=III")
-        self._size = self._size if magic == MAGIC else os.sysconf("SC_PAGESIZE")
-        metas = [self._numbers(page + 16, "=I12xQ8xQQQ") for page in (0, self._size)]
-        self.transaction, self._root, self._free, pages = max((number, root, free, pages) for magic, root, free, pages, number in metas if magic == MAGIC)
+        first = self._meta(0)
+        self._size = first[-1] if first else os.sysconf("SC_PAGESIZE")
+        self.transaction, self._root, self._free, pages, _size = max(filter(None, (first, self._meta(self._size))))
         self.length = pages * self._size
+
+    def _meta(self, page: int) -> tuple[int, ...] | None:
+        """None for a torn one. bbolt then goes by the other, whose pages are the ones in use."""
+        data = self.read(page + 16, 64)
+        magic, size, root, free, pages, number, stored = struct.unpack("=I4xI4xQ8xQQQQ", data)
+        return (number, root, free, pages, size) if magic == MAGIC and stored == checksum(data[:-8]) else None
 
     def read(self, place: int, length: int, limit: int = 4096) -> bytes:
         # In a damaged page, a length may be any number.

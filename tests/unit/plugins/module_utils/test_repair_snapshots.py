@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import MAGIC
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import checksum
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
 
@@ -36,6 +37,7 @@ def leaf(pairs):
 def write(root, *records):
     """A snapshot in bbolt's layout: two headers, the buckets, and one page of revisions."""
     header = struct.pack("=16xIII4xQ16xQQ", MAGIC, 2, PAGE, 2, 4, 1)
+    header += struct.pack("=Q", checksum(header[16:]))
     revisions = leaf([(number.to_bytes(8, "big"), record) for number, record in enumerate(records, 1)])
     content = b"".join(page.ljust(PAGE, b"\0") for page in (header, header, leaf([(b"key", struct.pack("=QQ", 3, 0))]), revisions))
     path = root / DIRECTORY / "own.db"

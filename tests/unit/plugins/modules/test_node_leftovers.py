@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import MAGIC
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import checksum
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import dnf_text
 from ansible_collections.quorum.kubeadm.plugins.modules import node_leftovers
 
@@ -158,9 +159,19 @@ def leaf(number: int, is_bucket: bool, value: bytes) -> bytes:
     return page(number, 2, 1, struct.pack("=IIII", is_bucket, 16, 1, len(value)) + b"k" + value, len(value) // PAGE)
 
 
-def test_containerd_forgets_deleted_containers_and_keeps_its_images(hosts: Hosts) -> None:
-    """By bbolt's layout: the last transaction has a bucket with a branch to a long value; the one before had the container."""
-    metas = [page(at, 4, 0, struct.pack("=IIIIQQQQQ", MAGIC, 2, PAGE, 0, root, 0, 2**64 - 1, 7, number)) for at, root, number in ((0, 2, 8), (1, 3, 9))]
+def meta(at: int, root: int, number: int) -> bytes:
+    fields = struct.pack("=IIIIQQQQQ", MAGIC, 2, PAGE, 0, root, 0, 2**64 - 1, 7, number)
+    return page(at, 4, 0, fields + struct.pack("=Q", checksum(fields)))
+
+
+@pytest.mark.parametrize(
+    "first",
+    [meta(0, 2, 8), meta(0, 2, 10)[:72] + meta(0, 2, 8)[72:], meta(0, 2, 8)[:24] + bytes(PAGE - 24)],
+    ids=["older", "newer and torn", "torn before the size of pages"],
+)
+def test_containerd_forgets_deleted_containers_and_keeps_its_images(hosts: Hosts, first: bytes) -> None:
+    """By bbolt's layout: the last whole transaction has a bucket with a branch to a long value; the other one leads to the container."""
+    metas = [first, meta(1, 3, 9)]
     used = leaf(3, True, struct.pack("=QQ", 4, 0)) + page(4, 1, 1, struct.pack("=IIQ", 16, 1, 5) + b"k") + leaf(5, False, b"k8s.io" * 1000)
     freed = leaf(2, False, SECRET.encode())
     path = lay_out(hosts.leaving, {DATABASE: ""}) / DATABASE
