@@ -85,6 +85,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, scheduled_snapshots, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import old_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import HANDED_OVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import KEPT, STAGED
@@ -140,7 +141,7 @@ def main() -> None:
     with failing(module):
         try:
             result = work(module.params, module.check_mode)
-        except (etcd.EtcdError, OSError) as error:
+        except (etcd.EtcdError, NoRoomError, OSError) as error:
             raise Refused(f"etcd's files may still have old values: {error}. Check etcd's health and the free space of its disk, and run again") from None
     module.exit_json(**result)
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import shutil
 from pathlib import Path
+from typing import Any
 
 import pytest
 import yaml
@@ -17,9 +18,9 @@ PLAYBOOK = "rotate_encryption_key.yml"
 PLAIN = {"secrets": [{"kind": "identity", "name": "", "mark": ""}]}
 
 
-def test_old_values_are_erased_after_a_rewrite_although_no_key_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, found: list[str]) -> Any:
     shutil.copytree(stubs.ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
-    answer = {"prefix": "/registry", "found": ["db has a Secret"], "moment": [1, 2]}
+    answer = {"prefix": "/registry", "found": found, "moment": [1, 2]}
     monkeypatch.setattr(stubs, "ANSWER", {**stubs.ANSWER, **answer})
     hosts = stubs.inventory([90, 91])
     plan = hosts["all"]["vars"]["planned"]["plan"]
@@ -34,8 +35,18 @@ def test_old_values_are_erased_after_a_rewrite_although_no_key_changes(tmp_path:
     hosts["visited_control_planes"] = {"hosts": {"n91": None, "n90": None}}
     _look, check, _begin, rotate, erase, _end, last = yaml.safe_load((tmp_path / PLAYBOOK).read_text(encoding="utf-8"))
     last["tasks"].pop()
+    return stubs.run(tmp_path, [check, rotate, erase, last], hosts, PLAYBOOK)
 
-    done = stubs.run(tmp_path, [check, rotate, erase, last], hosts, PLAYBOOK)
+
+def test_nothing_is_erased_where_a_host_only_returns_to_service(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Without a rewrite, there is no moment up to which to erase."""
+    done = run(tmp_path, monkeypatch, [])
+    assert done.code == 0, done.output
+    assert [call for call in done.calls["91"] if "old_values" in call] == ["etcd_old_values"]
+
+
+def test_old_values_are_erased_after_a_rewrite_although_no_key_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    done = run(tmp_path, monkeypatch, ["db has a Secret"])
 
     assert [call.removeprefix("etcd_old_values") for call in done.calls["91"] if "old_values" in call] == ["", ":noted", ":erased", ""], done.output
     assert done.calls["91"].index("maintenance_gate") < done.calls["91"].index("etcd_old_values:erased")

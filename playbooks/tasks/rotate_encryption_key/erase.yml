@@ -5,5 +5,6 @@
     layout: "{{ plan.encryption.described }}"
     prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
     moment: "{{ hostvars[plan.primary].__visit_noted.moment | default([]) }}"
-  when: plan.encryption.encrypts and inventory_hostname not in walk.visits.workers
+  # Without a rewrite, the node only returns to service.
+  when: inventory_hostname not in walk.visits.workers and plan.encryption.encrypts and __rewrites
   register: __visit_erased

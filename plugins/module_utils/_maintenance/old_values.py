@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, raft_log, stored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
 
 # Bytes that a slow disk rewrites in a second.
@@ -50,8 +50,10 @@ def find(files: Files, prefix: str, layout: Layout) -> list[str]:
 
 
 def erase(before: Moment, files: Files, url: str, context: ssl.SSLContext | None, timeout: float) -> None:
-    began = time.time()
-    timeout = max(timeout, (files.member / "snap/db").stat().st_size / SLOWEST)
+    began, size = time.time(), (files.member / "snap/db").stat().st_size
+    # A defragmentation writes a second database, and a member that cannot write its WAL exits.
+    etcd_snapshot.require_room(files.member, size, copies=0)
+    timeout = max(timeout, size / SLOWEST)
     ask = etcd.patient(etcd.asker_with(context, timeout))
     etcd.compact(ask, url, before.revision)
     etcd.defragment(ask, [url])

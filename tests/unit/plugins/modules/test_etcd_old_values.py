@@ -8,12 +8,14 @@ from __future__ import annotations
 import os
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import PLAIN, Layout, Provider
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_old_values
 
@@ -94,6 +96,14 @@ def test_what_a_crash_has_left_is_erased_too_and_copies_are_named(tmp_path: Path
     assert etcd_old_values.work(ERASE, False, tmp_path) == {"changed": True, "copies": list(map(str, copies))}
     assert steps == [("compaction", {"revision": 7, "physical": True}), ("defragment", {}), 11]
     assert [path.name for path in (tmp_path / "var/lib/etcd/member").glob("*/*")] == ["db"]
+
+
+def test_a_member_is_not_defragmented_without_room(tmp_path: Path, steps: list[Any], monkeypatch: pytest.MonkeyPatch) -> None:
+    """It would stop at its next write to the WAL."""
+    monkeypatch.setattr(os, "statvfs", lambda _path: SimpleNamespace(f_bavail=100, f_frsize=2**20))
+    with pytest.raises(NoRoomError, match="has 100 MiB free"):
+        etcd_old_values.work(ERASE, False, tmp_path)
+    assert steps == []
 
 
 @pytest.mark.usefixtures("steps")
