@@ -36,9 +36,10 @@ class ActionModule(ControllerAction):
         cluster = task_vars["living"].get("cluster", {})
         facts = gathered(task_vars["planned"]["plan"], cluster, task_vars, lambda host: (stored(hostvars, host, "found"), stored(hostvars, host, "ports")))
         surveyor, keys = task_vars["planned"]["plan"]["repair"].get("surveyor"), resolved(task_vars, {KEYS} & set(task_vars)).get(KEYS)
+        encrypted = plain((stored(hostvars, surveyor, "__encrypted") or {}).get("groups", last.get("encrypted"))) if surveyor else None
         facts = replace(
             facts,
-            encrypted=plain((stored(hostvars, surveyor, "__encrypted") or {}).get("groups", [])) if surveyor else [],
+            encrypted=encrypted or [],
             key_names=[str(key.get("name")) for key in keys if isinstance(key, Mapping)] if isinstance(keys, list) else [],
         )
         causes = diagnose(facts)
@@ -65,6 +66,8 @@ class ActionModule(ControllerAction):
             "next": decision.next,
             **({"step": asdict(decision.step)} if decision.step else {}),
             "causes": as_results(causes),
+            # Reading all of etcd takes a while, so the count serves until a remedy may have changed it.
+            "encrypted": None if decision.step and decision.step.tasks in ("etcd.yml", "lost_keys.yml") else encrypted,
             "provisional": decision.provisional,
             "lock": {**rounds.lock(facts, is_locked), "run": task_vars["planned"]["plan"]["lease"]["run"]},
             **(failure if decision.next == "fail" else {"history": asdict(history)}),

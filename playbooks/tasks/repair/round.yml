@@ -5,7 +5,7 @@
 - name: Count the encrypted objects in etcd
   quorum.kubeadm.repair_encryption:
     state: counted
-  when: inventory_hostname == plan.repair.surveyor
+  when: inventory_hostname == plan.repair.surveyor and __round.encrypted | default(none) is none
   register: __encrypted
 
 - name: Diagnose the cluster
