@@ -332,7 +332,9 @@ class Situation:
     def version_of(self, host: Host) -> str:
         """The version of Kubernetes that a node is to have after this run."""
         if self.left_to_upgrade(host):
-            return (host.found["kubelet"]["version"] if host.found else None) or self.version
+            kubelet = (host.found["kubelet"]["version"] if host.found else None) or self.version
+            # The owner may have no bundle of a kubelet that is ahead of the cluster.
+            return self.configured_version if self.configured_version and upgrade.older(self.configured_version, kubelet) else kubelet
         if self.configured_version is None or self.upgrade is not None or not self.upgrade_under_way:
             return self.version
         return upgrade.joining_version(host.control_plane, self.versions, self.configured_version)

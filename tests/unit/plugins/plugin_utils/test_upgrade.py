@@ -14,6 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgra
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import NodeVersions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, next_upgrade, path_problems
 
+from .test_cluster_plan import at, plan
+
 OLD, NEW = "1.36.5", "1.37.2"
 
 
@@ -202,3 +204,9 @@ def test_mixed_versions_always_give_upgrade_work_or_a_reason(part: str, version:
     nodes = [first._replace(**change), *CLUSTER[1:]]
     planned = next_upgrade(nodes, OLD, OLD, [])
     assert upgrade.is_mixed(nodes, OLD) == bool(planned["nodes"] or path_problems(planned["there"], OLD, []))
+
+
+def test_site_leaves_a_kubelet_that_is_ahead_and_needs_no_bundle_of_its_version() -> None:
+    made = plan(**at(NEW, w3="1.37.9"))
+    assert (made["nodes"]["w3"]["left_to_upgrade"], made["nodes"]["w3"]["version"]) == (True, NEW)
+    assert any(warning.startswith("w3: the kubelet is newer") for warning in made["warnings"])
