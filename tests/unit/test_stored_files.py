@@ -34,7 +34,7 @@ def named_paths():
         if name.parts[1] == "module_utils" and file.suffix == ".py":
             module = importlib.import_module(".".join(["ansible_collections.quorum.kubeadm", *name.with_suffix("").parts]))
             text += "\n".join(str(value) for key, value in vars(module).items() if key.isupper() and isinstance(value, (str, Path, tuple, dict)))
-        yield from ((str(name), path) for path in re.findall(PATH, text) if "quorum" in path and not path.startswith(ONLY_READ))
+        yield from ((str(name), path) for path in re.findall(PATH, text.replace("-{name}", "-*")) if "quorum" in path and not path.startswith(ONLY_READ))
         if file.suffix == ".yml":
             yield from ((str(name), path) for path in re.findall(rf"\b(?:path|dest): \"?{PATH}", text))
 
@@ -42,7 +42,8 @@ def named_paths():
 def test_every_path_of_the_collection_is_in_the_table():
     named = set(named_paths())
     assert len({path for _file, path in named}) > 80
-    assert sorted((file, path) for file, path in named if not any(listings.overlaps(pattern, path) for pattern in TABLE)) == []
+    # The code may name a pattern too.
+    assert sorted((file, path) for file, path in named if not any(listings.overlaps(one, path) or listings.overlaps(path, one) for one in TABLE)) == []
 
 
 def test_a_path_has_one_row():
