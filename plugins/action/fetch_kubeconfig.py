@@ -12,8 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import origin_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import unlogged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction, unlogged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import fault, is_as_wanted, keep_former, read, with_server, write
 
 

@@ -33,7 +33,8 @@ def wait_for_leader(kubectl: Kubectl, root: Path, sleep: Callable[[float], None]
     own, first, why = static_pods.pids(CONTROLLER_MANAGER, root), None, "no controller manager keeps the lead"
     for _attempt in attempts(kubectl.deadline, PAUSE, sleep):
         try:
-            lease = next((one["spec"] for one in kubectl.at_least(10).objects("get", "lease", name, f"--namespace={namespace}", "--ignore-not-found")), {})
+            found = kubectl.at_least(10).objects("get", "lease", name, f"--namespace={namespace}", "--ignore-not-found")
+            lease = found[0]["spec"] if found else {}
         except KubectlError as error:
             why = f"the leader is not known: {error}"
             continue

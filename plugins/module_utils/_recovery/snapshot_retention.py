@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import ENCRYPTED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
 
@@ -29,7 +30,7 @@ def _cluster(path: Path) -> bytes | None:
         pages = Pages(file)
         place, length = next(((place, length) for key, place, length in pages.changes() if key.encode().endswith(snapshot_contents.KUBE_SYSTEM)), (0, 0))
         value = pages.read(place, length)
-        uid = None if snapshot_contents.ENCRYPTED in value else snapshot_contents.UID.search(value)
+        uid = None if ENCRYPTED in value else snapshot_contents.UID.search(value)
         return uid[0] if uid else None
     return None
 

@@ -94,8 +94,9 @@ def misfit(value: Any, shape: Shape, place: str = "") -> str | None:
     if isinstance(shape, list):
         inner = ((one, shape[0], f"{place}[{index}]") for index, one in enumerate(value))
     else:
-        fields: Mapping[str, Shape] = dict.fromkeys(value, shape[str]) if str in shape else shape
-        inner = ((value.get(name, ...), own, f"{place}.{name[:40]}") for name, own in fields.items())
+        given: Any = value
+        fields: Mapping[str, Any] = dict.fromkeys(given, shape[str]) if str in shape else shape
+        inner = ((given.get(name, ...), own, f"{place}.{name[:40]}") for name, own in fields.items())
     return next((found for arguments in inner if (found := misfit(*arguments)) is not None), None)
 
 

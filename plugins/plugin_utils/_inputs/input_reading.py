@@ -59,8 +59,10 @@ def normalized(definition: Field[Any], value: Any) -> Any:
         # Playbooks read these past the plan, so whatever takes one has to know its spelling too.
         return spelling(value) if spelling else value
     converted = to_choice(value, choices) if choices else CONVERSIONS[str(definition.type)](value)
-    if wrong := excess(converted) or (definition.type in ("str", "list[str]") and any(len(text) > LINE for text in texts(converted)) and TOO_LONG):
+    if wrong := excess(converted):
         return Oversized(wrong)
+    if definition.type in ("str", "list[str]") and any(len(text) > LINE for text in texts(converted)):
+        return Oversized(TOO_LONG)
     converted = spelling(converted) if spelling else converted
     # YAML reads 10:30 as 630. Where a number makes no valid text, the refusal has to say that it was read as a number.
     check, has_number = definition.metadata["check"], any(isinstance(item, int) for item in (value if isinstance(value, list) else [value]))

@@ -9,6 +9,7 @@ import errno
 import os
 import stat
 from http.client import IncompleteRead
+from io import BufferedIOBase
 from pathlib import Path
 from typing import IO
 
@@ -38,7 +39,7 @@ def regular(path: str | Path, limits: Limits | None = None) -> Path:
     return Path(path)
 
 
-def read_stream(stream: IO[bytes], limits: Limits = FILE) -> bytes:
+def read_stream(stream: IO[bytes] | BufferedIOBase, limits: Limits = FILE) -> bytes:
     """All of a download, or of what is being decompressed. Raises OSError, or IncompleteRead."""
     content = bytearray()
     while chunk := stream.read(_CHUNK):
