@@ -36,7 +36,7 @@ class Files(NamedTuple):
     wal: Path
 
 
-def now(url: str, context: ssl.SSLContext | None) -> Moment:
+def now(url: str, context: ssl.SSLContext) -> Moment:
     ask = etcd.patient(etcd.asker_with(context, 10))
     # After a linearizable read, this member has all that another one has acknowledged.
     revision = ask(f"{url}/v3/kv/range", raft_log.NO_CHANGE)["header"]["revision"]
@@ -49,7 +49,7 @@ def find(files: Files, prefix: str, layout: Layout) -> list[str]:
     return [f"{path} has {value}" for path in paths if (value := stored_objects.old_value_in(path, prefix, layout))]
 
 
-def erase(before: Moment, files: Files, url: str, context: ssl.SSLContext | None, timeout: float) -> None:
+def erase(before: Moment, files: Files, url: str, context: ssl.SSLContext, timeout: float) -> None:
     began, size = time.time(), (files.member / "snap/db").stat().st_size
     # A defragmentation writes a second database, and a member that cannot write its WAL exits.
     etcd_snapshot.require_room(files.member, size, copies=0)
