@@ -123,6 +123,10 @@ def take_in(run: Runner, looked: Units, reload: Sequence[str], restart: Sequence
     there = {verb: [one for one in units if one not in looked.missing] for verb, units in (("try-reload-or-restart", reload), ("try-restart", restart))}
     if any(there.values()):
         _systemctl(run, "daemon-reload")
+    # A service that was meant to exit, and is now meant to stay, gets no process from a reload.
+    for unit in _shown(run, there["try-reload-or-restart"]):
+        if (unit.get("ActiveState"), unit.get("MainPID"), unit.get("RemainAfterExit")) == ("active", "0", "no"):
+            _systemctl(run, "try-restart", unit["Id"])
     for verb, units in there.items():
         if units:
             _systemctl(run, verb, *units)

@@ -53,7 +53,8 @@ ExecStart=/bin/sh -c 'while :; do loaded=$$(nft list table {TABLE} || echo none)
     while sleep 1 && [ "$$(nft list table {TABLE})" = "$$loaded" ]; do :; done; nft -f {RULES}; done'
 Restart=always
 ExecReload=/usr/sbin/nft -f {RULES}
-ExecStopPost=-/usr/sbin/nft delete table {TABLE}
+# The table stays during a restart.
+ExecStopPost=-/bin/sh -c 'systemctl list-jobs %n | grep -qw stop && nft delete table {TABLE}'
 
 [Install]
 WantedBy=sysinit.target

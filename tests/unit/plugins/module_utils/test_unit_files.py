@@ -79,10 +79,13 @@ def test_what_does_not_start_at_boot(file: str, state: str, disabled: bool) -> N
     assert look_at_units(shown("inactive", 1, state), ["kubelet.service"], [file]).disabled == (["containerd.service"] if disabled else [])
 
 
+SHOW = ["show", f"--property={unit_files.PROPERTIES},RemainAfterExit", "haproxy.service"]
+
+
 @pytest.mark.parametrize(
     ("missing", "asked"),
     [
-        ([], [["daemon-reload"], ["try-reload-or-restart", "haproxy.service"], ["try-restart", "watcher.service"]]),
+        ([], [["daemon-reload"], SHOW, ["try-reload-or-restart", "haproxy.service"], ["try-restart", "watcher.service"]]),
         # systemctl refuses it: "Unit haproxy.service not found."
         (["haproxy.service"], [["daemon-reload"], ["try-restart", "watcher.service"]]),
         (["haproxy.service", "watcher.service"], []),
@@ -219,3 +222,15 @@ def test_a_pending_reload_counts_only_for_a_written_unit_file(tmp_path: Path, na
         return Result(0, unit if "containerd.service" in argv else manager, "")
 
     assert bool(look_at_units(systemctl, ["containerd.service"], [str(path)]).stale) is stale
+
+
+@pytest.mark.parametrize(("process", "remains", "restarts"), [("0", "no", True), ("0", "yes", False), ("7", "no", False)])
+def test_a_service_that_has_exited_and_is_now_meant_to_stay_is_restarted(process: str, remains: str, restarts: bool) -> None:
+    told: list[str] = []
+
+    def run(argv: Sequence[str], stdin: str | None = None) -> Result:
+        told.append(argv[1])
+        return Result(0, f"Id=rules.service\nActiveState=active\nMainPID={process}\nRemainAfterExit={remains}\n", "")
+
+    take_in(run, Units([], [], [], []), ["rules.service"], [])
+    assert told == ["daemon-reload", "show", *["try-restart"] * restarts, "try-reload-or-restart"]
