@@ -45,7 +45,8 @@ def _old_values(situation: Situation) -> list[str]:
     """Where values may still be that are plain, or under an earlier key."""
     inputs, members = situation.inputs, erased_members(situation)
     uploads = [f"the uploads in {inputs.snapshot_destination}"] if inputs.snapshot_destination else []
-    copies = listed([f"the archives in {inputs.snapshot_directory}", *uploads, "snapshots on the hosts", "copies of your own"])
+    archives = f"the archives in {inputs.snapshot_directory}" if inputs.snapshot_directory else "archives"
+    copies = listed([archives, *uploads, "snapshots on the hosts", "copies of your own"])
     return [
         f"etcd's files on {listed(members)} have none of their values in plain text, or under an earlier key." if members else EXTERNAL,
         f"Backups from before the encryption or a rotation keep the old values: {copies}. Replace those backups, or the secrets.",

@@ -194,6 +194,11 @@ def test_what_is_left_to_do_is_said_at_the_end() -> None:
     ]
 
 
+def test_archives_are_named_without_a_directory_too() -> None:
+    made = rotation(PLAIN, inputs={**keys(NEW), "cluster_snapshot_directory": ""})
+    assert "keep the old values: archives, snapshots on the hosts" in made["closing"][-1]
+
+
 def rotation_with(there: dict[str, Any], inputs: dict[str, Any], **differs: Any) -> Any:
     for host in CONTROL_PLANES:
         there["found"][host]["encryption"] = {"flag": FILE, "layout": PLAIN}
