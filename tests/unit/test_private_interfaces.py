@@ -95,7 +95,7 @@ def test_the_versions_that_count_as_tested_are():
 
 def test_only_guarded_code_hides_secrets():
     files = {path.name for path in ROOT.glob("plugins/**/*.py") if re.search(rb"_ansible_no_log|_play_context", path.read_bytes())}
-    assert files == {"secret_modules.py", "secrecy.py"}
+    assert files == {"host_action.py", "secret_modules.py", "secrecy.py"}
 
 
 def test_the_required_interfaces_exist_until_an_argument_changes(monkeypatch):

@@ -33,7 +33,7 @@ def _ways_out(situation: Situation, host: Host, newest: str | None) -> str:
     needs_version = _is_too_old(situation, wanted or installed)
     is_offered = newest and not _is_too_old(situation, newest) and (needs_version or (release(wanted) or ()) <= (release(newest) or ()))
     from_distribution = situation.containerd_source == "distribution" and is_offered
-    docker = there.get("docker") if there and there["package"] != ("containerd" if from_distribution else "containerd.io") else None
+    docker = there["docker"] if there and there.get("docker") and there["package"] != ("containerd" if from_distribution else "containerd.io") else None
     to_replace = [
         *([f"remove {docker}"] if docker and not situation.keeps_containerd(host) else []),
         *(["set cluster_containerd_source to repository"] if situation.containerd_source == "distribution" and not is_offered else []),

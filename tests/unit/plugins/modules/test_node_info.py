@@ -44,7 +44,7 @@ UNCONFIGURED: dict[str, object] = {
     "imports": True,
     "proxied": False,
     "foreign_crictl_config": False,
-    "configuration": {"text": None, "unedited": None, "defaults": "", "shims": 0, "root": None},
+    "configuration": {"text": None, "unedited": None, "defaults": "", "shims": 0, "on_trial": False, "root": None},
 }
 
 
@@ -122,7 +122,7 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
         "renewal": {"installed": False, "problem": "the timer is not set up: run quorum.kubeadm.site", "configuration": {}},
         "exposes_metrics": False,
         "orderly_shutdown": False,
-        "heartbeats": {"budget": 0, "lease": 40, "timeout": 10, "flags": None},
+        "heartbeats": {"budget": 0, "lease": 40, "script": True, "flags": None},
         "reserved": {},
         "uploads": {"installed": False, "scheduled": False, "programs": [], "last": None, "url": None, "due": None, "problem": ""},
         **nothing_special(),

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import copy
 import json
-import sys
 from collections.abc import Sequence
 from dataclasses import fields
 from pathlib import Path
@@ -987,11 +986,12 @@ def test_who_can_go_on_without_a_node_that_is_lost(procedure: str, certificates:
 
 
 @pytest.mark.parametrize("name", [row.name for row in PROCEDURES.values() if not (row.gives_steps or "new endpoint" in row.aspects or row.name == "bundle")])
-def test_a_procedure_without_steps_gives_none_and_prints_nothing(name: str) -> None:
+def test_a_procedure_without_steps_gives_none_and_prints_no_plan_of_site(name: str) -> None:
     """`bundle` makes no plan."""
     inputs = {"cluster_metrics_networks": ["nodes"]}
     made = plan(inputs=inputs, found=living("w3"), cluster=CLUSTER, procedure=name, words={"remove": "w2", "reset": "kubernetes"})
-    assert set(steps(made).values()) == {"none"} and made["joining"] == [] and made["summary"] == []
+    assert set(steps(made).values()) == {"none"} and made["joining"] == []
+    assert [line.split()[1] for line in made["summary"]] == ["snapshots,"] * (name == "remove_node")
 
 
 @pytest.mark.parametrize(("name", "refused"), [("site", True), ("drill", True), ("guide", True), ("verify", False)])
@@ -1384,7 +1384,7 @@ REFUSED = [
     ),
     (
         "a file that is no text",
-        {"inputs": {"cluster_files": [{"path": "/etc/kubernetes/audit/ca.der", "source": sys.executable}]}},
+        {"inputs": {"cluster_files": [{"path": "/etc/kubernetes/audit/ca.der", "source": str(FIXTURES / "restore/restored.db.gz")}]}},
         "cluster_files",
         "cannot be read on the controller: it is not UTF-8 text",
     ),

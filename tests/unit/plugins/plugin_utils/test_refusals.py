@@ -131,8 +131,8 @@ WRITTEN = [
     ("cluster_containerd_registry_mirrors: []", "did you mean cluster_registry_mirrors?"),
     # HTTP proxies.
     ("cluster_http_proxy: proxy.example.org:3128", "is not the URL of a proxy; write a URL such as http://proxy.example.org:3128"),
-    ("cluster_https_proxy: 'http://u:p@ss@proxy.example.org'", "special characters in a password (%40 for @)"),
-    *((f"cluster_http_proxy: 'http://u:p{character}w@proxy.example.org'", "is not the URL of a proxy") for character in "#^%[ö"),
+    ("cluster_https_proxy: 'http://u:p@ss@proxy.example.org'", "percent-encode the login, such as %2F for / and %40 for @"),
+    *((f"cluster_http_proxy: 'http://u:p{character}w@proxy.example.org'", "percent-encode the login") for character in "#^%[ö"),
     ("cluster_no_proxy: [10.0.0.0/255.0.0.0]", "'10.0.0.0/255.0.0.0' is not a host name, domain, address or network"),
     ("cluster_no_proxy: ['*example.org']", "'*example.org' is not a host name, domain, address or network"),
     ("cluster_no_proxy: ['example.org,192.0.2.1']", "as one item; write a YAML list, [example.org, 192.0.2.1]"),
@@ -837,7 +837,7 @@ STATES: list[tuple[str, dict[str, Any], str, str]] = [
             "inputs": {"cluster_containerd_source": "distribution", "cluster_containerd_version": "2.3.7"},
         },
         "w2",
-        "its distribution has containerd 2.1.5, and cluster_containerd_version is 2.3.7; leave that out",
+        "its distribution has containerd 2.1.5, and cluster_containerd_version is 2.3.7; set cluster_containerd_source to repository; or leave out",
     ),
     (
         "pods of one family, Services of the other",
