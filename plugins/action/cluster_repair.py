@@ -67,7 +67,7 @@ class ActionModule(ControllerAction):
             **({"step": asdict(decision.step)} if decision.step else {}),
             "causes": as_results(causes),
             # Reading all of etcd takes a while, so the count serves until a remedy may have changed it.
-            "encrypted": None if decision.step and decision.step.tasks in ("etcd.yml", "lost_keys.yml") else encrypted,
+            "encrypted": None if decision.step and decision.step.tasks in ("etcd.yml", "files.yml", "lost_keys.yml") else encrypted,
             "provisional": decision.provisional,
             "lock": {**rounds.lock(facts, is_locked), "run": task_vars["planned"]["plan"]["lease"]["run"]},
             **(failure if decision.next == "fail" else {"history": asdict(history)}),

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lost_keys import Group, has_key, layout_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, Layout, readers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import seen_in
@@ -24,7 +25,7 @@ def _layouts(facts: Facts) -> dict[str, Layout | None]:
     for host in (one.host for one in facts.hosts.values() if one.control_plane):
         found, faults = facts.found.get(host), facts.damage("files").get(host, {}).get("faults", [])
         # A damaged manifest names no file, and would pass for one without encryption.
-        if found and found["state"] == "control_plane" and "encryption" in found and not any(fault["needed"] for fault in faults):
+        if found and found["state"] == "control_plane" and "encryption" in found and all(fault["path"] != f"/{API_SERVER_MANIFEST}" for fault in faults):
             layouts[host] = layout_of(found["encryption"])
         elif not found or found["state"] != "clean":
             layouts[host] = None

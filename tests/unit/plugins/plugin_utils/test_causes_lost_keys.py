@@ -59,7 +59,7 @@ def test_nothing_is_deleted_unless_the_key_is_named() -> None:
     [
         None,
         node("new", "old"),
-        node("new", damage={"files": {"faults": [{"needed": True}]}}),
+        node("new", damage={"files": {"faults": [{"path": "/etc/kubernetes/manifests/kube-apiserver.yaml"}]}}),
         {**node(), "encryption": {"flag": "/etc/own.yaml", "layout": None, "own_layout": {}}},
     ],
     ids=["silent", "has it", "damaged", "not understood"],
@@ -82,6 +82,7 @@ def test_a_cluster_that_reads_its_objects_has_no_cause() -> None:
 def test_etcd_is_read_on_one_control_plane_that_answers() -> None:
     assert surveyor(Facts(HOSTS, {"cp1": node(api_ready=False), "cp2": node()})) == "cp2"
     assert surveyor(Facts(HOSTS, {"cp1": node(api_ready=False)})) == "cp1"
+    assert surveyor(Facts(HOSTS, {"cp1": node(damage={"files": {"faults": [{"path": "/etc/kubernetes/pki/sa.key"}]}})})) == "cp1"
     assert surveyor(Facts(HOSTS, {})) == ""
 
 
