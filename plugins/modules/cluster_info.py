@@ -152,7 +152,7 @@ cluster:
     nodes:
       description:
         - The nodes in order of their names. C(version) is the kubelet's, C(runtime) the container runtime's with its name, C(addresses) are the
-          internal ones. Of the annotations those are returned that begin with C(quorum.kubeadm/).
+          internal ones. Of the annotations those are returned that begin with C(quorum.kubeadm/). C(machine) has the kubelet's IDs.
       type: list
       elements: dict
       sample:
@@ -241,7 +241,7 @@ cluster:
       version_added: 0.17.0
       sample: {users: {git_repo: [Deployment default/site]}, problem: ""}
     evictions:
-      description: The C(seconds) of the policy that evicts pods early from a lost node, the nodes that are C(labelled) for it, and those C(without_applications).
+      description: The C(seconds) of the policy that evicts pods early from a lost node, and the nodes that are C(labelled) or C(without_applications).
       type: dict
       returned: when the cluster answers
     pod_demands:

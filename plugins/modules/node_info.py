@@ -297,8 +297,8 @@ node:
           names: [cp1, kubernetes, 192.0.2.11]
     given_certificates:
       description:
-        - As RV(node.certificates), those that only the owner can replace. C(name) is that of a CA with C(-issuer) for the first of its issuers to expire, or the
-          API server's flag that names the file, such as C(etcd-certfile).
+        - As RV(node.certificates), those that only the owner can replace. C(name) is that of a CA with C(-issuer) for the first of its issuers to expire, or
+          the API server's flag that names the file, such as C(etcd-certfile).
       returned: if there are any
       type: list
       elements: dict

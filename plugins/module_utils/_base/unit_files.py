@@ -143,7 +143,10 @@ def running(run: Runner, units: Sequence[str]) -> list[str]:
 
 
 def check_steady(run: Runner, units: Sequence[str], sleep: Callable[[float], None] = time.sleep) -> None:
-    """Watch units for STEADY seconds, and raise ValueError if one stops or gets another process. A timer, or a service that is meant to exit, need only be active."""
+    """Watch units for STEADY seconds, and raise ValueError if one stops or gets another process.
+
+    A timer, or a service that is meant to exit, need only be active.
+    """
     first: dict[str, str] = {}
     for _attempt in attempts(Deadline(STEADY), PAUSE, sleep):
         for unit in _shown(run, units):

@@ -380,7 +380,8 @@ def summary(found: Costs) -> str:
         return "Downtime was not measured."
     reads = tally(total["requests"], "read", total["lost"], total["lost_twice"], total["excused"])
     writes = tally(found["writes"] + total["writes_failed"] + total["writes_excused"], "write", total["writes_failed"], late=total["writes_excused"])
-    kept = f"{lost} acknowledged {'write was' if lost == 1 else 'writes were'} LOST." if lost else "" if found["unchecked"] else "No acknowledged write was lost."
+    none_lost = "" if found["unchecked"] else "No acknowledged write was lost."
+    kept = f"{lost} acknowledged {'write was' if lost == 1 else 'writes were'} LOST." if lost else none_lost
     service = tally(total["service_requests"], "request", total["service_lost"], total["service_lost_twice"], total["service_excused"])
     sentences = (
         f"Kubernetes API, from {listed(found['clients'])}: {reads}; {writes}.",
