@@ -159,7 +159,7 @@ def variables_page() -> list[str]:
         "",
         "    ansible-playbook quorum.kubeadm.reboot -i inventories/mine -e reboot_all=yes",
         "",
-        "A switch takes `yes` or `no`. The plan refuses a variable of another procedure. Every [input](inputs.md) can be passed with `-e` too.",
+        "A switch takes `yes` or `no`. The plan refuses a misspelt variable, and one of another procedure. Every [input](inputs.md) can be passed with `-e` too.",
         "The measuring clients of rolling procedures have [variables of their own](../../roles/measured/README.md), such as `measured_service_port`.",
         "",
         "## Of several playbooks",

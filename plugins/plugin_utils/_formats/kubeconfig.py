@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import Origin, origin_of
 
 MODE = 0o600
-OWN_FILE = "write the path of a file of its own"
+OWN_FILE = "write another path"
 
 
 def with_server(text: str, server: str) -> str:

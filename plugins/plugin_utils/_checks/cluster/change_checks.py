@@ -96,7 +96,7 @@ def _dropped_address(situation: Situation) -> Iterator[Problem]:
     held = [one for host, found in hosts if "keepalived.service" in found["own_proxies"] for one in _further_addresses(host)]
     for old in dict.fromkeys(one for one in held if one in used and one != wanted):
         subject, given = ("cluster_endpoint_address", wanted) if wanted else ("cluster_endpoint_type", situation.inputs.endpoint_type)
-        write = f"write {old if wanted else 'vip'}; or run `ansible-playbook quorum.kubeadm.change_endpoint`, which keeps the address until no node uses it"
+        write = f"write {old if wanted else 'vip'}; or run `ansible-playbook quorum.kubeadm.change_endpoint`, which keeps {old} until no node uses it"
         yield Problem(subject, f"is {given}, but the nodes use the virtual IP {old}", write)
 
 

@@ -51,7 +51,7 @@ def refusal(path: Path, is_new: bool, retired: str = "") -> str:
 @pytest.mark.parametrize("kind", FOREIGN)
 def test_somebody_elses_kubeconfig_stays(tmp_path: Path, kind: str) -> None:
     path = lay_out(tmp_path, {"config": FOREIGN[kind], "etc/kubernetes/admin.conf": ADMIN}) / "config"
-    assert all("would be replaced; write the path of a file of its own" in refusal(path, is_new) for is_new in (True, False))
+    assert all("would be replaced; write another path" in refusal(path, is_new) for is_new in (True, False))
     with pytest.raises(AnsibleActionFail, match="would be replaced"):
         fetch(path, answer=ANSWER)
     warnings: list[str] = []
