@@ -16,7 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.member
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import ARCHIVE, NAME_ARCHIVE, wanted_of_archive
 
-DELETE = "repair_delete_encrypted_with"
+KIND, DELETE = "lost_key", "repair_delete_encrypted_with"
+# The remedies that can restart an API server that is ready.
+RESTARTING = ("files.yml",)
 
 
 def _layouts(facts: Facts) -> dict[str, Layout | None]:
@@ -69,6 +71,11 @@ def _remedy(facts: Facts, groups: Sequence[Group], lacking: Sequence[str], layou
     return f"restart no API server, since it would not become ready; {back}. {otherwise}", "", None
 
 
+def forbids(cause: Cause, step: Step, facts: Facts) -> bool:
+    """Whether a step has to wait for this cause, because it would stop an API server that could not become ready again."""
+    return cause.kind == KIND and step.tasks in RESTARTING and any(facts.found[host].get("api_ready") for host in cause.hosts if host in step.hosts)
+
+
 def diagnose(facts: Facts) -> Iterator[Cause]:
     layouts = _layouts(facts) if facts.encrypted else {}
     known = {host: layout for host, layout in layouts.items() if layout is not None}
@@ -82,4 +89,4 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
         remedy, cost, step = _remedy(facts, groups, lacking, layouts)
         evidence = [f"{one['count']} of {one['resource']}: {', '.join(one['paths'])}{', ...' * (one['count'] > len(one['paths']))}" for one in groups]
         title = f"the API server lacks the {kind} key {name}, with which objects in etcd are encrypted"
-        yield Cause("lost_key", lacking, title, evidence, remedy, cost, Rank.WRITES, CONTROL_PLANE_LINES, step=step)
+        yield Cause(KIND, lacking, title, evidence, remedy, cost, Rank.WRITES, CONTROL_PLANE_LINES, step=step)

@@ -11,6 +11,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any, Literal, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import lost_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR, RUNNING, dead_runs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
@@ -78,7 +79,7 @@ def obstacle(cause: Cause, causes: Sequence[Cause], facts: Facts) -> str:
     if cause.step is None:
         return ""
     for other in causes:
-        if other is not cause and {*cause.hosts, *cause.step.hosts} & set(other.holds_back):
+        if (other is not cause and {*cause.hosts, *cause.step.hosts} & set(other.holds_back)) or lost_keys.forbids(other, cause.step, facts):
             return headline(other)
     excluded = [host for host in cause.step.hosts if not facts.hosts[host].in_run]
     silent = [host for host in cause.step.hosts if host not in facts.found]

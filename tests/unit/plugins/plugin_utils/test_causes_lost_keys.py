@@ -17,8 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.lost_keys import DELETE, diagnose, surveyor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import obstacle
 
 SECRET = base64.b64encode(bytes(range(32))).decode()
 LOST = "/registry/secrets/shop/lost"
@@ -154,3 +156,11 @@ def test_a_secret_that_does_not_decrypt_does_not_stay(tmp_path: Path, monkeypatc
     with pytest.raises(Refused, match=said):
         lost_keys.add_keys(GROUPS[:1], secrets, runner, tmp_path)
     assert host.file.read_text() == configuration("new")
+
+
+@pytest.mark.parametrize(("tasks", "is_ready", "waits"), [("files.yml", True, True), ("files.yml", False, False), ("objects.yml", True, False)])
+def test_no_remedy_restarts_an_api_server_that_would_not_become_ready(tasks: str, is_ready: bool, waits: bool) -> None:
+    facts = Facts(HOSTS, {host: node("new", api_ready=is_ready) for host in HOSTS}, encrypted=GROUPS, words={DELETE: "old"})
+    other = Cause("other", ["cp1"], "is damaged", [], "repair it", step=Step(tasks, ["cp1"]))
+    found = [other, *diagnose(facts)]
+    assert [bool(obstacle(cause, found, facts)) for cause in found] == [waits, False]
