@@ -100,6 +100,8 @@ def test_a_drain_stops_until_the_loss_is_announced_and_allowed(cluster: Cluster)
     (cost,) = json.loads(result.read_text())["costs"]
     report(*(f"{row['hosts']}: {row['mark']} {row['unmeasured']}" for row in (*cost["visits"], cost["total"])))
     assert cost["total"]["unmeasured"] == []
+    # Its pods never become ready.
+    client.kubectl("scale", "deployment/frail", HERE, "--replicas=0")
     assert_idle(NODES)
 
 
