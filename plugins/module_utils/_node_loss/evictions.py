@@ -13,10 +13,13 @@ import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import MIRROR
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DEFAULT_TOLERATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import MANAGER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import UNREACHABLE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 NAME, VERSION = "quorum-kubeadm-early-eviction", "admissionregistration.k8s.io/v1"
@@ -24,7 +27,7 @@ SECONDS = "quorum.kubeadm/toleration-seconds"
 # Kubernetes ignores the value, which tells our label from the owner's.
 EXCLUDED = "node.kubernetes.io/exclude-disruption"
 # In the order in which the API server appends their tolerations.
-TAINTS = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+TAINTS = ("node.kubernetes.io/not-ready", UNREACHABLE)
 READ_ONLY_VOLUMES = ("configMap", "secret", "projected", "downwardAPI", "image")
 # Pods for one kubectl.
 BATCH = 200
@@ -87,7 +90,7 @@ def read_policy(kubectl: Kubectl) -> int | None:
 def _takes_no_applications(node: Mapping[str, Any]) -> bool:
     """Kubernetes' own taints pass, such as that of a cordon."""
     lasting = (taint for taint in node["taints"] if not taint["key"].startswith(("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/")))
-    return "node-role.kubernetes.io/control-plane" in node["labels"] and any(taint["effect"] != "PreferNoSchedule" for taint in lasting)
+    return CONTROL_PLANE_LABEL in node["labels"] and any(taint["effect"] != "PreferNoSchedule" for taint in lasting)
 
 
 def state(seconds: int | None, nodes: Sequence[Mapping[str, Any]]) -> Evictions:
@@ -117,7 +120,7 @@ def _lengthen(kubectl: Kubectl, former: Iterable[int]) -> Iterator[str]:
     by_place: dict[int, list[KubernetesObject]] = {}
     for pod in kubectl.pages("/api/v1/pods", ACTIVE):
         for at in {_added_at(pod, seconds) for seconds in former}:
-            if at is not None and "kubernetes.io/config.mirror" not in pod["metadata"].get("annotations", {}):
+            if at is not None and MIRROR not in pod["metadata"].get("annotations", {}):
                 metadata = {key: pod["metadata"][key] for key in ("namespace", "name")}
                 by_place.setdefault(at, []).append({"apiVersion": "v1", "kind": "Pod", "metadata": metadata})
     for at, pods in by_place.items():

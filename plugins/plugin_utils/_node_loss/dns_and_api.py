@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import flags_in
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
 
 Values = Mapping[str, Any]
@@ -45,9 +46,7 @@ def _own_target(cluster: Values) -> str:
 
 
 def _reconciler(configuration: Values) -> str | None:
-    flags = (configuration.get("apiServer") or {}).get("extraArgs") or []
-    # A mapping until v1beta3.
-    return (flags if isinstance(flags, Mapping) else {flag["name"]: flag["value"] for flag in flags}).get(RECONCILER)
+    return flags_in(configuration.get("apiServer")).get(RECONCILER)
 
 
 def lacks_reconciler(cluster: Values) -> bool:

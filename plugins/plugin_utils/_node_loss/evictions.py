@@ -39,9 +39,7 @@ def leftover(inputs: Values, cluster: Values) -> int:
     text = str(cluster.get("documents", {}).get("cluster") or "")
     if TOLERATIONS[0] not in text or _has_own_tolerations(inputs):
         return 0
-    server = yaml.safe_load(text).get("apiServer") or {}
-    # A mapping until v1beta3.
-    seconds = toleration_of(server["extraArgs"] if isinstance(server.get("extraArgs"), Mapping) else flags_in(server))
+    seconds = toleration_of(flags_in(yaml.safe_load(text).get("apiServer")))
     return seconds if seconds < DEFAULT_TOLERATION else 0
 
 

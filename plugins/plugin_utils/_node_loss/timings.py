@@ -62,7 +62,9 @@ def toleration_of(flags: Flags) -> int:
 
 
 def flags_in(component: Mapping[str, Any] | None) -> dict[str, str]:
-    return {flag["name"]: str(flag.get("value", "")) for flag in (component or {}).get("extraArgs") or []}
+    flags = (component or {}).get("extraArgs") or []
+    # A mapping until v1beta3.
+    return dict(flags) if isinstance(flags, Mapping) else {flag["name"]: str(flag.get("value", "")) for flag in flags}
 
 
 def _ours(budget: int, own: Mapping[str, Flags], minor: int) -> dict[str, Flags]:
