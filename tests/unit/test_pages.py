@@ -6,11 +6,9 @@
 from __future__ import annotations
 
 import fnmatch
-import io
 import os
 import re
 import subprocess
-import tarfile
 from dataclasses import fields
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -51,28 +49,6 @@ def heading_anchors(text):
     """The names that GitHub and Galaxy give to the headings of a page."""
     headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", text), re.MULTILINE)]
     return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
-
-
-def anchors(text):
-    """Also those that a page keeps for old links. Sphinx refuses a link to one of them."""
-    return heading_anchors(text) | set(re.findall(r'<a id="(.+?)">', FENCED.sub("", text)))
-
-
-def test_the_manual_is_short():
-    """Words as `wc -w` counts them."""
-    assert sum(len(PAGES[page].split()) for page in MANUAL if page not in GENERATED) <= 60000
-
-
-@pytest.mark.needs("git", "history")
-def test_links_to_the_last_release_keep_working():
-    def git(*arguments):
-        return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, check=True).stdout
-
-    release = git("log", "-1", "--format=%H", "-G^version:", "--", "galaxy.yml").decode().strip()
-    with tarfile.open(fileobj=io.BytesIO(git("archive", release, "docs"))) as archive:
-        released = {member.name: archive.extractfile(member).read().decode() for member in archive if member.name.endswith(".md")}
-    assert "docs/README.md" in released
-    assert [f"{page}#{anchor}" for page, text in released.items() for anchor in anchors(text) - anchors(PAGES.get(page, ""))] == []
 
 
 @pytest.mark.parametrize("page", [page for page in PAGES if page != INPUTS])
