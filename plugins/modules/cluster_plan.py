@@ -409,6 +409,10 @@ plan:
     calico_installed:
       description: Whether the cluster has that release of Calico already, so that the manifest can be done without; of a user's own manifest, any release.
       type: bool
+    protections:
+      description: What protects the cluster after the run and what is off, each with C(name), C(is_on) and C(text).
+      type: list
+      elements: dict
     warnings:
       description: What is allowed and yet worth knowing.
       type: list

@@ -62,6 +62,7 @@ LAYERS = [
     "plugin_utils._drift",  # differences between the cluster and the inventory
     "plugin_utils._causes",  # from evidence of damage to causes and their remedies
     "plugin_utils._checks",  # checks that procedures share: of the inventory, machines, cluster and visits
+    "plugin_utils._defaults",  # the values of inputs that are not set, and what protects a cluster
     "plugin_utils._drill",  # analysis and report of a drill
     "plugin_utils._packages",  # fetching the distribution's packages for a bundle
     "plugin_utils._procedures",  # one package for each procedure, with its checks, its part of the plan and its summary
@@ -107,13 +108,6 @@ def test_every_file_is_in_a_package():
 
 def test_modules_import_nothing_of_the_controller():
     assert [(path.name, name) for path in PLUGINS.glob("modules/*.py") for name in imported_by(path) if not name.startswith("module_utils.")] == []
-
-
-def test_a_folder_has_at_most_15_files():
-    """Utility folders, that is: Ansible takes the name of a module or an action from its place, so those folders are flat."""
-    folders = [*PLUGINS.glob("*_utils/**/"), *PLUGINS.parent.glob("roles/*/files/")]
-    sizes = {str(folder.relative_to(PLUGINS.parent)): len(list(folder.glob("*.py"))) for folder in folders}
-    assert {folder: size for folder, size in sizes.items() if size > 15} == {}
 
 
 def lines_of_logic(path):

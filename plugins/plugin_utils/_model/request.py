@@ -210,6 +210,10 @@ class Request:
         if self.postpones_downloads:
             raise Postponed
 
+    def is_set(self, name: str) -> bool:
+        """Whether the owner has set an input, such as `cluster_name`, for any host."""
+        return any(values.get(name) is not None for values in self.variables.values())
+
     def keeps_pods(self, host: str) -> bool:
         """Whether a run that drains only some hosts spares this one."""
         return self.drained is not None and host not in self.drained

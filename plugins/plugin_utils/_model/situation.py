@@ -374,7 +374,7 @@ class Situation:
     @cached_property
     def calico_version(self) -> str:
         """The release of upstream's manifest. The default never replaces a later one; empty where only the restored cluster will tell which it has."""
-        if any(values.get("cluster_calico_version") is not None for values in self.request.variables.values()):
+        if self.request.is_set("cluster_calico_version"):
             return self.inputs.calico_version
         if self.request.restoration and self.request.cluster is None:
             return ""

@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import set_aside
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import protections, with_defaults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.kept import as_the_proxies_have_it
@@ -242,7 +243,7 @@ def _situation(request: Request) -> tuple[Situation, Sequence[Problem]]:
     if not request.groups.control_planes:
         empty = Problem("control_planes", "there is no control plane in the inventory", "put an odd number of hosts into this group, usually three")
         raise RefusedPlan([empty, *read.problems], request.procedure)
-    return look(request, read), read.problems
+    return with_defaults(look(request, read)), read.problems
 
 
 def prepared(request: Request, files: ControllerFiles) -> Request:
@@ -369,6 +370,7 @@ def _plan(request: Request) -> Plan:
         restore=None,
         change_endpoint=None,
         encryption=encryption.planned(situation),
+        protections=protections(situation),
         warnings=[*not_applied, *not_forwarded, *warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
         summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
         closing=list(request.procedure.closing(situation)),

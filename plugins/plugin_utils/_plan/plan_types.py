@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Mover
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
@@ -274,6 +275,7 @@ class Plan(TypedDict):
     restore: PlannedRestore | None
     change_endpoint: dict[str, Any] | None
     encryption: PlannedEncryption
+    protections: list[Protection]
     warnings: list[str]
     summary: list[str]
     closing: list[str]

@@ -1,0 +1,37 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The values of inputs that are not set, where the best one depends on the cluster. See docs/design/defaults.md."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+class Subject(NamedTuple):
+    choose: Callable[[Situation], Mapping[str, Any]] = lambda _situation: {}
+    """Values by input, without `cluster_`. Those of inputs that are set are ignored."""
+    protections: Callable[[Situation], Iterable[Protection]] = lambda _situation: ()
+    """Called with the situation that has all chosen values."""
+
+
+# Each subject sees the choices of those before it.
+SUBJECTS: tuple[Subject, ...] = ()
+
+
+def with_defaults(situation: Situation) -> Situation:
+    for subject in SUBJECTS:
+        chosen = {name: value for name, value in subject.choose(situation).items() if not situation.request.is_set(PREFIX + name)}
+        if any(getattr(situation.inputs, name) != value for name, value in chosen.items()):
+            situation = replace(situation, inputs=replace(situation.inputs, **chosen))
+    return situation
+
+
+def protections(situation: Situation) -> list[Protection]:
+    return [one for subject in SUBJECTS for one in subject.protections(situation)]
