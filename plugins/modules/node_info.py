@@ -128,6 +128,9 @@ node:
     kernel:
       description: The kernel's release.
       type: str
+    memory_available_mb:
+      description: The memory that is available for new work, in MiB.
+      type: int
     memory_mb:
       description: The memory in MiB.
       type: int
@@ -332,6 +335,12 @@ node:
       description: C(systemReserved) and C(kubeReserved) of the kubelet's configuration, where it has them.
       type: dict
       version_added: 0.21.0
+    lacks_reconciler:
+      description: Whether its API server does not list itself in the Service C(kubernetes).
+      type: bool
+    has_ca_key:
+      description: Whether it has the key of the cluster CA.
+      type: bool
     token_issuers:
       description: The issuers whose service account tokens its API server accepts. It signs as the first.
       type: list
@@ -597,6 +606,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.fa
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import read_heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reconciler import lacks_reconciler
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import read_progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
@@ -868,6 +878,7 @@ def node(
         "hostname": socket.gethostname(),
         "kernel": kernel.release,
         "memory_mb": machine.parse_memory_mb(text_if_readable(root / "proc/meminfo")),
+        "memory_available_mb": machine.parse_memory_mb(text_if_readable(root / "proc/meminfo"), "MemAvailable"),
         "swap": machine.has_swap(text_if_readable(root / "proc/swaps")),
         "python": platform.python_version(),
         "interfaces": interfaces,
@@ -917,6 +928,8 @@ def node(
         "token_issuers": token_issuers(text_of(root / API_SERVER_MANIFEST)),
         "heartbeats": read_heartbeats(root),
         "reserved": read_reserved(root),
+        "lacks_reconciler": lacks_reconciler(root),
+        "has_ca_key": (root / certificates_dir(root) / "ca.key").exists(),
         "encryption": encryption_at_rest.read(root),
         "api_ready": serves,
         "api_problem": problem,

@@ -198,9 +198,9 @@ def parse_candidate(text: str) -> str | None:
     return found.group(1) if found else None
 
 
-def parse_memory_mb(meminfo: str) -> int:
-    """Return the machine's memory in MiB from /proc/meminfo."""
-    found = re.search(r"^MemTotal:\s+(\d+) kB", meminfo, re.MULTILINE)
+def parse_memory_mb(meminfo: str, field: str = "MemTotal") -> int:
+    """Return a field of /proc/meminfo in MiB."""
+    found = re.search(rf"^{field}:\s+(\d+) kB", meminfo, re.MULTILINE)
     return int(found.group(1)) // 1024 if found else 0
 
 

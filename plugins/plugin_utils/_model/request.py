@@ -90,6 +90,7 @@ class Node(Membership):
     hostname: str
     kernel: str
     memory_mb: int
+    memory_available_mb: NotRequired[int]
     interfaces: list[Interface]
     routes: list[Route]
     condition: Condition
@@ -120,6 +121,9 @@ class Node(Membership):
     token_issuers: NotRequired[list[str]]
     heartbeats: NotRequired[Heartbeats]
     reserved: NotRequired[dict[str, dict[str, str]]]
+    patches: NotRequired[list[str]]
+    lacks_reconciler: NotRequired[bool]
+    has_ca_key: NotRequired[bool]
     encryption: EncryptionAtRest
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
