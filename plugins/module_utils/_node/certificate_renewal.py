@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubele
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kubeconfig_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
     ETCD_CLIENT,
@@ -159,8 +159,8 @@ def time_stamp() -> str:
     return datetime.now(timezone.utc).strftime("%Y-%m-%d-%H-%M-%S")
 
 
-def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, due: Due = is_due) -> Outcome:
-    """Renew what is to be renewed."""
+def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, due: Due = is_due, unattended: bool = False) -> Outcome:
+    """Renew what is to be renewed. `unattended`: users' copies of admin.conf are left to expire, since nobody has decided that they keep their access."""
     now, every = datetime.now(timezone.utc), params["renew"] == "all"
     found = read_certificates(root)
     if not (root / KUBELET_KUBECONFIG).exists() and not is_dedicated(root):
@@ -184,7 +184,8 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
         for result in renew(["all"] if every and signs else names, given, runner, root) if names else ():
             stdout, stderr = stdout + result.stdout, stderr + result.stderr
     # At once: a repeated run no longer has the former one.
-    copies = update_copies(root, check_mode, renewed="admin.conf" in names, former=former)
+    places = kubeconfig_copies.OWN if unattended else kubeconfig_copies.PLACES
+    copies = kubeconfig_copies.update_copies(root, check_mode, renewed="admin.conf" in names, former=former, places=places)
     if not check_mode:
         if renew_client:
             renew_kubelet_client(given, runner, root)

@@ -137,7 +137,7 @@ class Renewer:
             names.update(RENEWED_BY_KUBEADM)
         given = {"renew": "due", "cluster_configuration": {**self._settings["configuration"], "certificatesDir": f"/{certificates_dir(self._root)}"}}
         with exclusively(self._root) as runner:
-            done = certificates(given, check_mode, runner, self._root, lambda one, _time: one["name"] in names)
+            done = certificates(given, check_mode, runner, self._root, lambda one, _time: one["name"] in names, unattended=True)
         if done["renewed"] and not check_mode:
             _say(f"Renewed: {', '.join(done['renewed'] + done['copies'])}")
         return done["renewed"]

@@ -20,6 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 
 # Where kubeadm's own words tell an administrator to put it.
 PLACES = ("root/.kube/config", "home/*/.kube/config")
+# The one that `site` writes.
+OWN = PLACES[:1]
 # Where people keep further ones.
 ANYWHERE = tuple(f"{home}/{name}" for home in ("root", "home/*") for name in (".kube/*", "*.conf", "*config*"))
 ADMINISTRATORS = {"kubernetes-admin", "kubernetes-super-admin"}
@@ -73,9 +75,9 @@ def _has_access(text: str, former: str) -> bool:
         return False
 
 
-def _refresh(root: Path, is_copy: Callable[[str], bool], former: str, check_mode: bool) -> list[Path]:
+def _refresh(root: Path, is_copy: Callable[[str], bool], former: str, check_mode: bool, places: Sequence[str] = PLACES) -> list[Path]:
     admin, copies = text_of(root / ADMIN_KUBECONFIG), []
-    for file in _opened(root, PLACES) if admin else ():
+    for file in _opened(root, places) if admin else ():
         if is_copy(file.text) and (file.path == root / PLACES[0] or file.text in (admin, former) or _has_access(file.text, former)):
             copies.append(file.path)
             if not check_mode:
@@ -83,14 +85,14 @@ def _refresh(root: Path, is_copy: Callable[[str], bool], former: str, check_mode
     return copies
 
 
-def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "", former: str = "") -> list[Path]:
+def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "", former: str = "", places: Sequence[str] = PLACES) -> list[Path]:
     """Write the administrator's kubeconfig over older copies that still give access, and return these: they differ from it in the credentials alone.
 
     Where it is `renewed`, which check mode only foresees, these are all copies. `former_ca` is the one that a rotation is replacing, and `former` the
     kubeconfig before the renewal.
     """
     admin = text_of(root / ADMIN_KUBECONFIG)
-    return _refresh(root, lambda text: renewed if text == admin else _is_copy(text, admin, former_ca), former, check_mode)
+    return _refresh(root, lambda text: renewed if text == admin else _is_copy(text, admin, former_ca), former, check_mode, places)
 
 
 def find_copies(root: Path, every: bool) -> list[Path]:

@@ -271,3 +271,12 @@ def test_the_mark_of_a_playbook_stays(host):
     host.write(renewer.OUT_OF_SERVICE, "maintenance")
     renewer.release(host.root, "success")
     assert (host.root / renewer.OUT_OF_SERVICE).exists()
+
+
+def test_a_users_copy_of_the_kubeconfig_is_left_to_expire(host):
+    admin = host.root / "etc/kubernetes/admin.conf"
+    old = admin.read_text()
+    for home in ("root", "home/ann"):
+        host.write(f"{home}/.kube/config", old)
+    assert host.tick()
+    assert (host.root / "root/.kube/config").read_text() == admin.read_text() != old == (host.root / "home/ann/.kube/config").read_text()
