@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import time
 from collections.abc import Mapping
 from typing import Any
@@ -19,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import cloud_init
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, claimed_ports, has_cloud, needs_pod_demands, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
@@ -54,14 +56,18 @@ class ActionModule(HostAction):
         procedure = str(variables.get(CHOSEN_BY, ""))
         words = PROCEDURES[procedure].words if procedure in PROCEDURES else ()
         inputs = resolved(variables, (name for name in NAMES if name in variables), bounded(self._templar))
-        asked = questions(
-            inputs,
-            procedure,
+        questions_for = functools.partial(
+            questions,
+            procedure=procedure,
             host=str(variables.get("inventory_hostname", "")),
             words={word: str(variables[word]) for word in words if word in variables and not excess(variables[word])},
         )
-        began = time.time()
+        asked, began = questions_for(with_name(inputs)), time.time()
         told = self._ask(asked, task_vars)
+        # Only the host knows a name that the inventory leaves out, if it is not the default.
+        if (again := questions_for(with_name(inputs, told.get("node")))) != asked:
+            asked, began = again, time.time()
+            told = self._ask(asked, task_vars)
         if procedure in PROCEDURES and cloud_init.is_awaited(told, PROCEDURES[procedure]) and not self._task.delegate_to:
             Display().display(f"{variables['inventory_hostname']}: {cloud_init.WAITING}")
             began, told = cloud_init.wait(lambda: self._ask(asked, task_vars))

@@ -45,7 +45,7 @@
     haproxy_statistics_address: "{{ __proxy.statistics_address }}"
     haproxy_statistics_port: "{{ plan.proxy_ports.statistics }}"
     haproxy_statistics_user: "{{ plan.inputs.statistics_user }}"
-    haproxy_statistics_password: "{{ cluster_statistics_password }}"
+    haproxy_statistics_password: "{{ cluster_statistics_password | default('', true) }}"
     haproxy_statistics_certificate: "{{ cluster_statistics_certificate | default('', true) }}"
     haproxy_health_port: "{{ plan.proxy_ports.etcd }}"
     haproxy_monitor_port: "{{ plan.proxy_ports.monitor }}"

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import endpoint_name, version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -22,7 +23,10 @@ class Subject(NamedTuple):
 
 
 # Each subject sees the choices of those before it.
-SUBJECTS: tuple[Subject, ...] = ()
+SUBJECTS: tuple[Subject, ...] = (
+    Subject(version.choose),
+    Subject(endpoint_name.choose),
+)
 
 
 def with_defaults(situation: Situation) -> Situation:

@@ -13,6 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 
 Need = Literal["required", "optional", "unused"]
 Mover = Literal["keepalived", ""]
+# The top-level domain is reserved for private use, so public DNS never has this name.
+DEFAULT_NAME = "api.kubeadm.internal"
 
 
 class Groups(NamedTuple):

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import forwarded_ports as port_items
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import DEFAULT_NAME, ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import MOVED, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     _advert,
@@ -64,9 +64,9 @@ class EndpointInputs:
     endpoint_name: str = option(
         "",
         "DNS name of the endpoint, written to `/etc/hosts` of every node and into the certificates. On an existing cluster it may be an IP address. "
-        "Leave it out with `none`.",
+        f"Not set: the name that the cluster has, and `{DEFAULT_NAME}` for a new one. A new cluster behind a load balancer needs this input or "
+        "`cluster_endpoint_address`. Leave it out with `none`.",
         check=_endpoint_host,
-        required=True,
         effective=MOVED,
         example="api.example.org",
     )
@@ -120,7 +120,9 @@ class ProxyInputs:
     """The settings of HAProxy and keepalived."""
 
     statistics_user: str = option("admin", "User name for HAProxy's statistics page.", check=_word)
-    statistics_password: str = option("", "Password for HAProxy's statistics page. Required if the endpoint uses HAProxy. Keep it in a vault.", check=_one_line)
+    statistics_password: str = option(
+        "", "Password for HAProxy's statistics page and metrics. Keep it in a vault. Not set: HAProxy serves neither.", check=_one_line
+    )
     statistics_certificate: str = option(
         "", "TLS certificate and key (PEM) for HAProxy's statistics page. Keep it in a vault. Not set: plain HTTP.", check=_certificate_and_key
     )

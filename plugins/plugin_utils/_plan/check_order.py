@@ -103,7 +103,6 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("description", check_names),
     ("description", etcd_checks.check_topology),
     ("description", endpoint_checks.check_endpoint),
-    ("building", endpoint_checks.check_statistics_password),
     ("machines", machine_checks.check_own_names),
     ("description", check_addresses),
     ("machines", new_nodes.check_ambiguous_addresses),
@@ -197,7 +196,6 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
 
 # What has no meaning where the endpoint's type was refused.
 OF_ENDPOINT_TYPE = (
-    endpoint_checks.check_statistics_password,
     endpoint_checks.check_balancer,
     endpoint_checks.check_proxies,
     endpoint_checks.check_virtual_ip,
@@ -224,7 +222,6 @@ OF_DAMAGE = (
 WITHOUT_CLUSTER = (
     check_reached,
     check_variables,
-    endpoint_checks.check_statistics_password,
     check_room,
     endpoint_checks.check_failover,
     endpoint_checks.check_endpoint_port,

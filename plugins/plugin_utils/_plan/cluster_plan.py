@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -356,7 +356,7 @@ def _plan(request: Request) -> Plan:
         http_proxy=http_proxy.planned(situation),
         kubeadm=kubeadm,
         kubelet_certificates=kubelet_certificates(situation),
-        fetch_kubeconfig_server="" if situation.endpoint_type.from_outside else f"{url_host(str(primary.address))}:{ports.API_SERVER}",
+        fetch_kubeconfig_server=situation.outside_server,
         calico_version=situation.calico_version,
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,

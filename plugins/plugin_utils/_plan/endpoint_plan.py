@@ -82,7 +82,7 @@ def _proxies(situation: Situation) -> dict[str, Proxy]:
             peers=[address for host, address in addresses.items() if host != proxy.host] if situation.endpoint_type.floating else [],
             priority=priority,
             owns_first=position == 0,
-            statistics_address=proxy.inputs.statistics_address or str(proxy.address),
+            statistics_address=(proxy.inputs.statistics_address or str(proxy.address)) if situation.inputs.statistics_password else "",
             etcd_address=str(proxy.address) if situation.proxies_have_etcd else "",
             bundle_path=situation.bundle_path(situation.version_of(proxy), proxy),
         )

@@ -63,7 +63,7 @@ def worker_view(plan: Mapping[str, Any], host: str, found: Mapping[str, Any]) ->
         return f"{MARK}{name}{MARK}"
 
     shared = _picked(proxy or {}, ["listen_address", "bundle_path", "further_binds"])
-    own_proxy = {HOST: {**shared, "statistics_address": placeholder(proxy, "statistics_address")}} if proxy else {}
+    own_proxy = {HOST: {**shared, "statistics_address": proxy["statistics_address"] and placeholder(proxy, "statistics_address")}} if proxy else {}
     values = {
         **{path: {HOST: by_host[host]} if host in by_host else {} for path, by_host in _picked(plan, BY_HOST, "plan.").items()},
         **{path: [HOST] if host in hosts else [] for path, hosts in _picked(plan, HOST_LISTS, "plan.").items()},

@@ -48,7 +48,7 @@ def _table(kind: type) -> Iterator[str]:
         default = definition.metadata["default"]
         # As it is written: without quotes, YAML reads `off` as a boolean.
         text = default if isinstance(default, str) and yaml.safe_load(default) == default else json.dumps(default)
-        written = "**required**" if definition.metadata["required"] else "" if default in ("", None) else f"`{text}`"
+        written = "" if default in ("", None) else f"`{text}`"
         choices: Sequence[str] = definition.metadata["choices"]
         meaning = definition.metadata["meaning"] + (f" One of {', '.join(f'`{choice}`' for choice in choices)}." if choices else "")
         meaning += f" Takes effect {definition.metadata['effective']}." if definition.metadata["effective"] else ""

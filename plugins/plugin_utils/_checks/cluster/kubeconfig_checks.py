@@ -8,9 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import Origin, origin_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
@@ -24,7 +22,7 @@ def _wanted(situation: Situation, there: Origin) -> Origin | None:
     if "restoring" in situation.request.procedure.aspects and course.initialise and not (restoration and restoration.snapshot):
         return None
     primary = situation.hosts[course.primary]
-    server = situation.endpoint_host_port if situation.endpoint_type.from_outside else f"{url_host(str(primary.address))}:{API_SERVER}"
+    server = situation.outside_server or situation.endpoint_host_port
     # Another cluster may have the same endpoint. Only one that is built now, or that had this CA, explains the file.
     has_successor = course.initialise or not there.authorities.isdisjoint(lineage(course.ca_hash, situation.request.found.values()))
     servers = [url for url in there.servers if has_successor and split_endpoint(url.removeprefix("https://")) == split_endpoint(server)]

@@ -48,7 +48,8 @@ def check_endpoint(situation: Situation) -> Iterator[Problem]:
     elif as_address(inputs.endpoint_name) is not None:
         yield from _address_as_name(situation)
     elif not inputs.endpoint_name and "cluster_endpoint_name" not in refused:
-        yield Problem("cluster_endpoint_name", "is not set", "write the DNS name of the endpoint, such as api.example.org")
+        instead = ", or the load balancer's address into cluster_endpoint_address" if situation.endpoint_type.address == "optional" else ""
+        yield Problem("cluster_endpoint_name", "is not set", f"write the DNS name of the endpoint, such as api.example.org{instead}")
     # Without a type nobody knows what belongs to it.
     if "cluster_endpoint_type" in refused:
         return
@@ -87,12 +88,6 @@ def _address_as_name(situation: Situation) -> Iterator[Problem]:
         yield Problem(name, f"is an address, which cannot lead to each node's own HAProxy ({inputs.endpoint_type})", "write a name, such as api.example.org")
     elif situation.endpoint_address not in (None, as_address(inputs.endpoint_name)):
         yield Problem(name, f"is {inputs.endpoint_name}, and cluster_endpoint_address is {inputs.endpoint_address}", "write the same address, or a DNS name")
-
-
-def check_statistics_password(situation: Situation) -> Iterator[Problem]:
-    refused = situation.refused_inputs | set(situation.unread.values())
-    if situation.proxies and not situation.inputs.statistics_password and "cluster_statistics_password" not in refused:
-        yield Problem("cluster_statistics_password", "is not set", "write a password for HAProxy's statistics page, preferably in a vault")
 
 
 def _endpoint_address(situation: Situation) -> Iterator[Problem]:
@@ -281,7 +276,11 @@ def check_statistics(situation: Situation) -> Iterator[Problem]:
         proxy
         for proxy in situation.proxies
         for wanted in [as_address(proxy.inputs.statistics_address)]
-        if wanted is not None and proxy.found and not wanted.is_unspecified and all(wanted != address for _name, address, _network in proxy.networks())
+        if situation.inputs.statistics_password
+        and wanted is not None
+        and proxy.found
+        and not wanted.is_unspecified
+        and all(wanted != address for _name, address, _network in proxy.networks())
     ]
     for wanted, hosts in grouped(wrong, lambda proxy: proxy.inputs.statistics_address).items():
         own = f"write one of its addresses, such as {situation.hosts[hosts[0]].address}" if len(hosts) == 1 else "write a local address for each host"

@@ -48,6 +48,10 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
         "proxy_maxconn proxy_check_interval proxy_check_timeout proxy_dead_interval proxy_dead_timeout proxy_dead_fall proxy_connect_timeout "
         "statistics_user statistics_certificate statistics_address",
     ),
+    "cluster_statistics_password": (
+        lambda situation: bool(situation.inputs.statistics_password) or not situation.proxies,
+        "statistics_user statistics_certificate statistics_address",
+    ),
     "cluster_endpoint_type: vip or node_local, or cluster_balancer_check: reporter": (
         lambda situation: bool(situation.proxies) or situation.inputs.balancer_asks_reporters,
         "proxy_check_certificate",

@@ -123,8 +123,8 @@ def _kubeconfigs(change: Change) -> Iterator[Row]:
         return
     if gone:
         yield ["to replace"], f"every other kubeconfig with the server {' or '.join(gone)}; the credentials stay valid:"
-        yield [""], f"kubectl config set-cluster {situation.inputs.name} --server=https://{endpoints.new}"
-    if address and as_address(endpoints.new.host) is None:
+        yield [""], f"kubectl config set-cluster {situation.inputs.name} --server=https://{situation.outside_server or endpoints.new}"
+    if address and as_address(endpoints.new.host) is None and not situation.outside_server:
         yield ["DNS"], f"outside the nodes, {endpoints.new.host} must resolve to {address}"
 
 

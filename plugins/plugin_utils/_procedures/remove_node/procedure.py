@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_endpoint, check_statistics_password
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
     DRAIN_WORDS,
     IGNORE_ADMISSION,
@@ -37,7 +36,6 @@ REMOVE_NODE = Procedure(
         checks.check_quorum,
         checks.check_endpoint_without,
     ),
-    checks_after=((check_endpoint, check_statistics_password),),
     obstacles=(checks.check_endpoint_host, checks.check_floating_hosts, check_abandoned),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     needs_containerd=lambda situation, _visited: situation.leaving,

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import SHUTDOWN_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import name_for, used_by
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
@@ -29,9 +30,12 @@ def moved(request: Request, hosts: Mapping[str, Node]) -> Request:
     """Give the snapshot's cluster the endpoint that it has by now; the shared check compares the inventory with that. hosts: as they were found."""
     inputs = read_inputs(request.variables).cluster
     kind = ENDPOINT_TYPES.get(inputs.endpoint_type)
-    if request.cluster is None or kind is None or not (kind.named and inputs.endpoint_name):
+    if request.cluster is None or kind is None or not kind.named:
         return request
-    stored, wanted = split_endpoint(request.cluster["endpoint"]), split_endpoint(f"{url_host(inputs.endpoint_name)}:{inputs.endpoint_port or kind.port}")
+    name = inputs.endpoint_name or name_for(inputs, used_by(hosts.values()) or request.cluster["endpoint"])
+    if not name:
+        return request
+    stored, wanted = split_endpoint(request.cluster["endpoint"]), split_endpoint(f"{url_host(name)}:{inputs.endpoint_port or kind.port}")
     workers, control_planes = (set(_used(hosts, state).values()) for state in ("worker", "control_plane"))
     # Against both the snapshot and the inventory, the kubeconfigs of one kind of host are too little: they may have been edited.
     used = workers & control_planes if wanted == stored else workers | control_planes

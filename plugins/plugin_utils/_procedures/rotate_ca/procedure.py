@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_statistics_password
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import FINISH, IGNORE_DEPENDENTS, RESTART_PODS, REVERT, ROTATE
@@ -50,7 +49,6 @@ ROTATE_CA: Procedure = Procedure(
     left_behind_notice=summary.left_behind_notice,
     checks=(
         check_words,
-        check_statistics_password,
         checks.check_request,
         checks.check_expiry,
         checks.check_hosts,

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.version import warn_of_upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
     DESPITE_BUDGETS,
     DISCARD_SETTINGS,
@@ -65,7 +66,12 @@ UPGRADE: Procedure = Procedure(
     planned=plan.planned,
     notes=plan.notes,
     summary=lambda situation: [*plan.summary(situation), *trial.finish_summary(situation)],
-    warnings=lambda situation: [*later_versions.warnings(situation), *removed_features.warnings(situation), *plan.warn_of_balancer(situation)],
+    warnings=lambda situation: [
+        *warn_of_upgrade(situation),
+        *later_versions.warnings(situation),
+        *removed_features.warnings(situation),
+        *plan.warn_of_balancer(situation),
+    ],
 )
 
 # With the checks of the upgrade that will finish it, but for those of the drain.

@@ -51,6 +51,7 @@ INPUTS: dict[str, Any] = {
     "cluster_endpoint_name": "api.lab.test",
     "cluster_endpoint_address": "198.18.64.10",
     "cluster_statistics_password": "not-for-print",
+    "cluster_kubernetes_version": "1.37.2",
     # Nothing is written there, but whoever runs the tests must be allowed to.
     "cluster_snapshot_directory": "/var/tmp/quorum-snapshots",
 }
@@ -1059,7 +1060,7 @@ def test_what_can_never_change_is_refused_where_it_would_be_compared() -> None:
 
 def test_a_word_of_another_procedure_is_refused_with_all_else() -> None:
     with pytest.raises(Refused) as refused:
-        plan(inputs={"cluster_endpoint_name": None}, said=["drill_confirm", "mine"])
+        plan(inputs={"cluster_endpoint_name": ""}, said=["drill_confirm", "mine"])
     assert [problem.subject for problem in refused.value.problems] == ["-e drill_confirm", "cluster_endpoint_name"]
 
 
@@ -1100,7 +1101,7 @@ REFUSED = [
     ("unresolved", {"inputs": {"cluster_name": Untemplated("'site' is undefined")}}, "cluster_name", "'site' is undefined"),
     ("unlike on two hosts", {"hosts": {"w2": {"cluster_name": "b"}, "cp1": {"cluster_name": "a"}}}, "cluster_name", "differs between cp1 and w2"),
     ("unknown endpoint type", {"inputs": {"cluster_endpoint_type": "carrier_pigeon"}}, "cluster_endpoint_type", "write vip"),
-    ("no endpoint name", {"inputs": {"cluster_endpoint_name": None}}, "cluster_endpoint_name", "api.example.org"),
+    ("empty endpoint name", {"inputs": {"cluster_endpoint_name": ""}}, "cluster_endpoint_name", "api.example.org"),
     ("address as name", {"inputs": {"cluster_endpoint_name": "198.18.64.10"}}, "cluster_endpoint_name", "not a DNS name"),
     ("capital letters", {"inputs": {"cluster_endpoint_name": "API.lab.test"}}, "cluster_endpoint_name", "lower case"),
     ("no endpoint address", {"inputs": {"cluster_endpoint_address": ""}}, "cluster_endpoint_address", "is not set"),
@@ -1123,8 +1124,6 @@ REFUSED = [
     ("Services too large", {"inputs": {"cluster_service_subnets": ["11.0.0.0/8"]}}, "cluster_service_subnets", "from 12 to 28"),
     ("no pod network", {"inputs": {"cluster_pod_subnets": []}}, "cluster_pod_subnets", "is empty"),
     ("strange certificate name", {"inputs": {"cluster_extra_sans": ["a b"]}}, "cluster_extra_sans", "'a b'"),
-    ("no password", {"inputs": {"cluster_statistics_password": None}}, "cluster_statistics_password", "is not set"),
-    ("empty password", {"inputs": {"cluster_statistics_password": ""}}, "cluster_statistics_password", "is not set"),
     ("password of two lines", {"inputs": {"cluster_statistics_password": "not-for\nprint"}}, "cluster_statistics_password", "line break"),
     (
         "adverts too far apart for the budget",
@@ -1606,7 +1605,7 @@ def test_bad_input_is_refused(differs: dict[str, Any], subject: str, text: str) 
 
 def test_all_problems_are_in_one_message() -> None:
     with pytest.raises(Refused) as refused:
-        plan(control_planes=("cp1", "cp2"), inputs={"cluster_vrrp_router_id": 0, "cluster_statistics_password": None}, found={"w1": None})
+        plan(control_planes=("cp1", "cp2"), inputs={"cluster_vrrp_router_id": 0, "cluster_statistics_password": 4711}, found={"w1": None})
     lines = str(refused.value).splitlines()
     assert lines[0].endswith("nothing on any host was changed.")
     assert sorted(line.partition(":")[0] for line in lines[1:]) == [

@@ -30,7 +30,7 @@ ROOT = Path(__file__).parents[4]
 # What is in an inventory, and what the message has to say of it. The variable is always named.
 WRITTEN = [
     # The endpoint.
-    ("cluster_endpoint_name:", "is not set; write the DNS name"),
+    ("cluster_endpoint_name: ''", "is not set; write the DNS name"),
     ("cluster_endpoint_name: https://api.example.org", "is not a DNS name; write one in lower case, such as api.example.org"),
     ("cluster_endpoint_name: api.example.org:6443", "is not a DNS name"),
     ("cluster_endpoint_name: api.example.org.", "is not a DNS name"),
@@ -173,7 +173,7 @@ WRITTEN = [
     ("cluster_calico_manifest: /etc", "holds no manifest"),
     ("cluster_bundle_path: /srv/bundle", "has no effect. Write cluster_install_source: bundle"),
     # Proxies.
-    ("cluster_statistics_password:", "is not set; write a password"),
+    ("{cluster_statistics_user: monitor, cluster_statistics_password: }", "Write cluster_statistics_password, or leave it out"),
     ("cluster_statistics_user: 'a:b'", "is not a plain name"),
     ("cluster_statistics_address: 192.0.2.99", "is on none of its interfaces; write a local address"),
     ("cluster_proxy_maxconn: 1000000000", "write a number up to 500000"),
@@ -686,7 +686,7 @@ STATES: list[tuple[str, dict[str, Any], str, str]] = [
     # Inputs of the whole cluster that a part of the hosts has.
     (
         "a version for workers alone",
-        {"hosts": {host: {"cluster_kubernetes_version": "1.36.5"} for host in ("w1", "w2")}},
+        {"inputs": {"cluster_kubernetes_version": None}, "hosts": {host: {"cluster_kubernetes_version": "1.36.5"} for host in ("w1", "w2")}},
         "cluster_kubernetes_version",
         "set for w1 and w2 only, but applies to the whole cluster",
     ),

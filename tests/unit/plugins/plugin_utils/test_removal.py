@@ -405,12 +405,6 @@ def resetting(name: Any, **differs: Any) -> Plan:
     return make_plan(request(**{"procedure": "reset", "found": living(), "cluster": CLUSTER, "words": {"reset": name} if name else {}, **differs}))
 
 
-def test_a_password_is_asked_for_only_where_haproxy_is_configured() -> None:
-    nothing = {"cluster_statistics_password": ""}
-    assert resetting("kubernetes", inputs=nothing)
-    assert "cluster_statistics_password: is not set" in refused("w2", found=living(), inputs=nothing)[0]
-
-
 def test_the_whole_cluster_goes_where_its_name_is_said() -> None:
     made = resetting("kubernetes", inputs={"cluster_fetch_kubeconfig_to": "/home/me/kubeconfig"})
     assert made["closing"] == [
