@@ -6,7 +6,7 @@
     procedure: drill
 
 - name: Run the failover drill
-  hosts: control_planes:workers:proxies
+  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -7,6 +7,9 @@
   hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
   gather_facts: false
   tasks:
+    - name: Decide on sudo
+      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
+
     - name: Gather facts and plan
       ansible.builtin.import_tasks: tasks/nodes/facts_and_plan.yml
 

@@ -70,7 +70,7 @@
     procedure: renew_certificates
 
 - name: End the exemption from admission rules
-  hosts: control_planes:workers
+  hosts: "{{ ['control_planes', 'workers'] | select('in', groups | default([])) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -10,6 +10,9 @@
     # An API server that is not ready may still answer.
     __support_asked: "{{ (__support_servers | quorum.kubeadm.serving(hostvars))[:1] or __support_servers }}"
   tasks:
+    - name: Decide on sudo
+      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
+
     # Whatever fails here goes into the archive.
     - name: Gather facts and plan # noqa: ignore-errors
       ansible.builtin.import_tasks: tasks/nodes/facts_and_plan.yml

@@ -15,7 +15,7 @@ from typing import Any
 from ansible import context
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, settings, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
@@ -44,6 +44,9 @@ COMMAND_LINE = {
     **{f"{name}_args": f"ansible_{name}_args" for name in ("ssh_common", "ssh_extra", "scp_extra", "sftp_extra")},
 }
 USUAL = {"ansible_connection": "ssh", "ansible_become_method": "sudo", "ansible_become_user": "root"}
+
+# adopt does not use the lookup cluster_hosts. Ansible imports its first action in the main process.
+settings.complete()
 
 
 def _plan(request: Request) -> tuple[Mapping[str, Any] | None, list[Problem]]:

@@ -55,8 +55,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean, clean_but_colored, escaped
 
 TICK = 0.25
-# An inventory need not have these groups, which the plays name.
-OPTIONAL_GROUP = re.compile(r"Could not match supplied host pattern, ignoring: (workers|proxies)$")
 # Ansible colors the empty line after each line of a diff, too.
 EMPTY_END = re.compile(r"\n(?:\n|\x1b\[[0-9;]*m)*\Z")
 
@@ -122,7 +120,7 @@ class CallbackModule(Default):  # type: ignore[misc]  # the base class is untype
             if not self.is_compact or not self._is_open or self._is_prompting or arguments or options.get("log_only"):
                 self._screen.status("")
                 self._write(clean_but_colored(text) if colors.ANSIBLE_COLOR else clean(text), color, stderr, *arguments, **options)
-            elif not (stderr and (POINTS_UP.search(text) if is_error else OPTIONAL_GROUP.search(text))):
+            elif not (stderr and is_error and POINTS_UP.search(text)):
                 self._progress.printed(Text(clean(text).removesuffix("\n"), "error" if is_error else "plain", color, stderr), self._now)
 
     def _keep_time(self) -> None:

@@ -54,6 +54,9 @@ def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list
 
 def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "control_planes:workers:proxies") -> list[str]:
     """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
+    # Ansible warns of a group that does not exist.
+    groups = stored_once(hostvars, "groups")
+    pattern = ":".join(group for group in pattern.split(":") if group in groups) or pattern
     return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]
 
 

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to this collection's playbooks and roles.
-  - Returns the groups that this collection's playbooks work on, for C(hosts) of a play; C(etcd) only if it has hosts.
+  - Returns the groups that this collection's playbooks work on, for C(hosts) of a play, as far as they have hosts.
   - Fails where the run would end well because it does nothing - without an inventory, with hosts in other groups only, or with options that pass over the plan.
     Ansible itself skips a play without hosts.
   - What is wrong is printed, since Ansible adds the place in the playbook to the message of an error.
@@ -50,7 +50,7 @@ from ansible.release import __version__
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE, INPUT, SMALLER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups, settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import complete_all_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
@@ -106,6 +106,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         """Return the pattern, or fail."""
         # No other code of the collection runs in Ansible's main process with every callback.
         complete_all_commands()
+        settings.complete()
         options = context.CLIARGS
         if not any(options.get(name) for name in SHOWING):
             given = (variables or {}).get("groups", {})
@@ -123,8 +124,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             for warning in [*map(str, encodings), *inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
                 Display().warning(warning)
         # Variables of the inventory are not known yet, so the first play skips these hosts if the topology does not use them.
-        etcd = ["etcd"] if (variables or {}).get("groups", {}).get("etcd") else []
-        return [":".join([*Groups._fields, *etcd])]
+        there = (variables or {}).get("groups", {})
+        # Ansible warns of a group that does not exist.
+        return [":".join(group for group in (*Groups._fields, "etcd") if there.get(group)) or Groups._fields[0]]
 
     def _unreadable(self, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> Iterator[Problem]:
         """Files of variables that Ansible is going to read for hosts of the cluster, and cannot: its own error does not say where they are."""

@@ -59,6 +59,7 @@ ADVICE = (
     ("No space left on device", "free some disk space on the host"),
     ("Read-only file system", "see `dmesg` and `findmnt` on the host, or set ansible_remote_tmp to a directory that the user can write to"),
     ("Failed to create temporary directory", "set ansible_remote_tmp to a directory that the user can write to"),
+    ("must have a tty", "remove requiretty from the host's sudoers, or write ansible_pipelining: false"),
     ("not in the sudoers file|not allowed to execute|may not run sudo", "allow the user to run everything with sudo, or write another ansible_user"),
     ("Missing \\w+ password|a password is required", "run with --ask-become-pass, or write ansible_become_password into a vault"),
     # Ansible may not know the prompt of sudo-rs (ansible/ansible#85837); Ubuntu has the classic sudo beside it.

@@ -1,0 +1,47 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: sudo_hosts
+short_description: List the hosts of the cluster that need become
+version_added: 0.25.0
+author: Quorum contributors (@quorum)
+description:
+  - Internal to this collection's playbooks and roles.
+  - Returns the hosts of the cluster whose SSH user is not root, and for which neither the inventory nor Ansible's configuration sets C(become).
+  - Returns none if the run includes a playbook that is not this collection's.
+"""
+
+EXAMPLES = r"""
+- name: Use sudo where the login is not root
+  ansible.builtin.add_host:
+    name: "{{ item }}"
+    ansible_become: true
+  loop: "{{ query('quorum.kubeadm.sudo_hosts') }}"
+"""
+
+RETURN = r"""
+_list:
+  description: The names of the hosts.
+  type: list
+  elements: str
+"""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.settings import needing_sudo
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+
+
+class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped
+    """Includes hosts outside --limit, to which tasks are delegated."""
+
+    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **kwargs: Any) -> list[str]:
+        hosts = dict.fromkeys(str(host) for group in (*Groups._fields, "etcd") for host in variables["groups"].get(group, ()))
+        return needing_sudo(hosts, variables["hostvars"])
