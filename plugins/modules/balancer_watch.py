@@ -64,6 +64,11 @@ options:
     description: Seconds that it may take.
     type: float
     default: 180
+  observed:
+    description: Whether it is only inferred that the load balancer asks the health reporter. If it does not leave the backend, that is then a warning.
+    type: bool
+    default: false
+    version_added: 0.25.0
 """
 
 EXAMPLES = r"""
@@ -112,6 +117,7 @@ def main() -> None:
             "port": {"type": "int", "default": 6443},
             "since": {"type": "float"},
             "wait": {"type": "float", "default": 180.0},
+            "observed": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -123,9 +129,11 @@ def main() -> None:
     # By another host's clock, which may be wrong.
     late = min(max(0.0, time.time() - given["since"]), given["wait"] / 4) if given["since"] else 0.0
     result = watch(balancer, ApiServer(given["address"], given["backend_port"]), own, leaving, late)
-    if result.outcome == UNSEEN:
+    # What asks the reporter may be the owner's monitoring.
+    excused = result.outcome == IGNORED and given["observed"] and leaving
+    if result.outcome == UNSEEN or excused:
         module.warn(describe(result, given["name"], leaving))
-    end = module.fail_json if result.outcome in (IGNORED, NEEDED) else module.exit_json
+    end = module.fail_json if result.outcome in (IGNORED, NEEDED) and not excused else module.exit_json
     end(changed=False, msg=describe(result, given["name"], leaving), **result._asdict())
 
 

@@ -83,6 +83,11 @@ options:
     type: bool
     default: false
     version_added: 0.25.0
+  fall_back:
+    description: Whether O(replace_first) applies only where it is safe, and yields to an ordinary eviction after half of O(timeout) at the latest.
+    type: bool
+    default: false
+    version_added: 0.25.0
   replace_first:
     description:
       - Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that.
@@ -188,6 +193,7 @@ def main() -> None:
             "fail_jobs": {"type": "bool", "default": False},
             "announce": {"type": "bool", "default": False},
             "replace_first": {"type": "bool", "default": False},
+            "fall_back": {"type": "bool", "default": False},
             "interrupted": {"type": "list", "elements": "str", "default": []},
             "leave_balancers": {"type": "bool", "default": False},
             "keep_mark": {"type": "bool", "default": False},

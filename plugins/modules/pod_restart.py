@@ -36,6 +36,11 @@ options:
     description: Seconds from the start that pods of Jobs get to finish before they are evicted.
     type: float
     default: 60
+  fall_back:
+    description: Whether O(replace_first) applies only where it is safe, and yields to an ordinary eviction after half of O(timeout) at the latest.
+    type: bool
+    default: false
+    version_added: 0.25.0
   replace_first:
     description: Whether a Deployment of one replica gets its replacement first, as in M(quorum.kubeadm.node_drain).
     type: bool
@@ -108,6 +113,7 @@ def main() -> None:
             "timeout": {"type": "float", "default": 600},
             "job_timeout": {"type": "float", "default": 60},
             "replace_first": {"type": "bool", "default": False},
+            "fall_back": {"type": "bool", "default": False},
             "fail_jobs": {"type": "bool", "default": False},
             "evict_unmanaged": {"type": "bool", "default": False},
             "ignore_admission": {"type": "bool", "default": False},

@@ -30,6 +30,11 @@ options:
     description: Whether they leave the cluster.
     type: bool
     default: false
+  fall_back:
+    description: Whether O(replace_first) leaves out Deployments that are paused or belong to an operator.
+    type: bool
+    default: false
+    version_added: 0.25.0
   replace_first:
     description: Whether a Deployment of one replica gets its replacement before the eviction, if its strategy and volumes allow that.
     type: bool
@@ -94,12 +99,13 @@ def main() -> None:
             "drain": {"type": "bool", "default": True},
             "remove": {"type": "bool", "default": False},
             "replace_first": {"type": "bool", "default": False},
+            "fall_back": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
     given = module.params
     try:
-        visits = Visits(frozenset(given["nodes"]), given["drain"], given["remove"], given["replace_first"])
+        visits = Visits(frozenset(given["nodes"]), given["drain"], given["remove"], given["replace_first"], given["fall_back"])
         module.exit_json(changed=False, interruptions=find_interruptions(Reading(Api(local_transport()).pages), visits))
     except (Refused, NoControlPlane, OSError) as error:
         module.fail_json(msg=f"the workloads cannot be read: {error}")

@@ -43,7 +43,7 @@ def assert_stayed_up(run, cost, customer):
 
 
 def test_the_outage_of_one_replica_is_planned_and_reported(cluster):
-    run, cost, customer = visit_w1(cluster, 1, *REBOOT)
+    run, cost, customer = visit_w1(cluster, 1, *REBOOT, cluster_drain_replace_first=False)
     run.says("^  One replica, down until its replacement is ready", ON_W1, "^Service default/shop was down for ", "^!  w1 ")
     (outage,) = cost["services"]["outages"]
     assert outage["seconds"] == pytest.approx(customer.outage, abs=1)
@@ -58,6 +58,6 @@ def test_two_replicas_on_one_node_stay_up(cluster, words):
 
 
 def test_one_replica_stays_up_with_its_replacement_first(cluster):
-    run, cost, customer = visit_w1(cluster, 1, *REBOOT, cluster_drain_replace_first=True)
+    run, cost, customer = visit_w1(cluster, 1, *REBOOT)
     run.says("^  One replica, kept up", ON_W1)
     assert_stayed_up(run, cost, customer)

@@ -36,6 +36,7 @@ class Settings(NamedTuple):
     ignore_admission: bool = False
     broken: bool = False
     fail_jobs: bool = False
+    fall_back: bool = False
 
 
 class Outcome:
@@ -68,6 +69,7 @@ class WorkloadRestart:
         self._unready = set(map(identity, self._seen.unready))
         self._paced = keeps_replicas(owner) and not self._seen.completes
         self._first = False
+        self._overlap: Deadline | None = None
         self._fatal = ""
         self._refusing: dict[Pod, Deadline] = {}
         self.failing = ""
@@ -106,13 +108,40 @@ class WorkloadRestart:
     def _screen_only_pod(self, pod: KubernetesObject) -> None:
         view, settings = self._run.view, self._run.settings
         self._first = settings.replace_first and view.may_replace_first(self._seen, pod)
+        if settings.fall_back:
+            self._first = self._first and replace_first.is_safe(view.api, pod, self._seen)
         if self._first:
             try:
                 replace_first.check(view.api, pod)
             except Refused as error:
                 self._leave([pod], str(error))
-        elif not settings.ignore_admission and (stuck := [one for one in view.webhooks.deadlocked({str(identity(pod))}) if not one["conditional"]]):
-            self._leave([pod], f"it is the last pod of webhook {stuck[0]['name']}, which has to admit its replacement; use `kubectl rollout restart`")
+        elif webhook := self._admits_itself(pod):
+            self._leave([pod], f"it is the last pod of webhook {webhook}, which has to admit its replacement; use `kubectl rollout restart`")
+
+    def _admits_itself(self, pod: KubernetesObject) -> str:
+        stuck = [] if self._run.settings.ignore_admission else self._run.view.webhooks.deadlocked({str(identity(pod))})
+        return next((one["name"] for one in stuck if not one["conditional"]), "")
+
+    def _fall_back(self, pod: KubernetesObject) -> bool:
+        """As in a drain, end the wait of a released pod whose replacement does not come; tell whether it has ended."""
+        self._overlap = self._overlap or replace_first.overlap(self._deadline)
+        if self._seen.serving or self._admits_itself(pod) or not replace_first.why_in_vain(self._seen, self._overlap):
+            return False
+        self._first = False
+        self._deadline.renew()
+        if not replace_first.has_successor(self._seen):
+            replace_first.put_back(self._run.transport, pod)
+        elif self._evict(pod):
+            self._note("One replica, down until its replacement is ready")
+        return True
+
+    def _release(self, pod: KubernetesObject) -> None:
+        try:
+            replace_first.release(self._run.transport, pod)
+        except Refused:
+            if not self._run.settings.fall_back or self._admits_itself(pod):
+                raise
+            self._first = False
 
     def _screen_job(self) -> None:
         """Not before its time is over: the Job may finish, or use up its retries."""
@@ -181,7 +210,7 @@ class WorkloadRestart:
             until = f"the one on {min(down)}, which is down, has been replaced" if down else "another one is ready"
             self._leave(pods, f"it is the last ready pod of several; repeat the run when {until}")
         elif self._first and not released(pods[0]):
-            replace_first.release(self._run.transport, pods[0])
+            self._release(pods[0])
         else:
             spare = max(1, tolerance(seen.definition) - max(0, (seen.replicas or 0) - ready))
             for pod in pods:
@@ -209,6 +238,8 @@ class WorkloadRestart:
             return False
         self._screen_job()
         waiting = self._waiting
+        if self._run.settings.fall_back and any(map(self._fall_back, filter(released, waiting))):
+            return False
         is_quiet = recovery.quiet >= DEGRADED
         is_complete = seen.replicas is not None and recovery.ready >= seen.replicas
         at_rest = not self._paced or (not recovery.lacks and (is_complete or is_quiet) and not any(map(recovery.is_new, seen.serving)))

@@ -14,7 +14,7 @@ from typing import Any, Callable, NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
@@ -65,6 +65,7 @@ class Settings(NamedTuple):
     replace_first: bool = False
     interrupted: Collection[str] = ()
     fail_jobs: bool = False
+    fall_back: bool = False
 
 
 class PacedDrain(Drain):
@@ -93,12 +94,15 @@ class PacedDrain(Drain):
         self._overdue: dict[Pod, tuple[Owner, str]] = {}
         self._is_alive = True
         self._first: set[Pod] = set()
+        self._overlaps: dict[Pod, Deadline] = {}
+        self._given_up: set[Pod] = set()
+        self._interrupted = set(settings.interrupted)
         self._jobs = self._deadline.anew(0)
         self._pacer = self._new_pacer()
         self.warnings: dict[object, str] = {}
 
     def _new_pacer(self) -> Pacer:
-        return Pacer(Scene(self.node, self._baselines, self._is_bound, self._settings.interrupted, self._shared), self._reader, self._deadline)
+        return Pacer(Scene(self.node, self._baselines, self._is_bound, self._interrupted, self._shared), self._reader, self._deadline)
 
     def _is_bound(self, pod: KubernetesObject) -> bool:
         return bool(self._placement.why_not(pod, {self.node, *self._peers}))
@@ -119,6 +123,10 @@ class PacedDrain(Drain):
             effect = f"which fails it for good: {fatal}" if fatal else "and starts again"
             self.warnings[job] = f"{job} was still running on {self.node}. Its pod was evicted, {effect}. cluster_drain_job_timeout gives Jobs more time."
         gone = answer.status < 300 or answer.status == 404 or "Precondition failed" in answer.text
+        if not gone and answer.status != 429 and pod in self._given_up:
+            # An admission rule may protect pods without a controller.
+            for one in (one for one in self.all_pods() if identity(one) == pod and released(one)):
+                replace_first.put_back(self._transport, one)
         return "" if gone else f"the API server does not evict it: {answer.message}"
 
     def _adopt(self, baselines: Mapping[Owner, Baseline]) -> None:
@@ -138,7 +146,8 @@ class PacedDrain(Drain):
     def _is_replaced_first(self, pod: KubernetesObject, seen: Observed) -> bool:
         if pod["spec"]["nodeName"] != self.node or REVISION not in pod["metadata"].get("labels", {}) or self._is_bound(pod):
             return False
-        return may_replace_first(seen.definition, pod, lambda name: self._reader.claim(pod, name).get("accessModes", []))
+        allowed = may_replace_first(seen.definition, pod, lambda name: self._reader.claim(pod, name).get("accessModes", []))
+        return allowed and (not self._settings.fall_back or replace_first.is_safe(self._reader.api, pod, seen))
 
     def _observe(self, leaving: Sequence[KubernetesObject]) -> dict[Owner, Observed]:
         """Read the workloads of these pods, and where they can run."""
@@ -171,8 +180,12 @@ class PacedDrain(Drain):
         self._look_for_peers()
         for one in seen.values() if self._settings.replace_first else ():
             if len(one.serving) == 1 and self._is_replaced_first(one.serving[0], one):
-                replace_first.check(self._reader.api, one.serving[0])
+                if not self._settings.fall_back:
+                    replace_first.check(self._reader.api, one.serving[0])
                 self._first.add(identity(one.serving[0]))
+        if self._settings.fall_back:
+            # The plan has not announced their outage, but must not stop a drain that would otherwise have evicted them.
+            self._interrupted.update(str(owner) for owner, one in seen.items() if one.replicas == 1)
         self.cordon(node, {**marks, EVICTED: as_annotation({owner: self._baselines[owner] for owner in sorted({*earlier, *seen})})})
         set_pending(self._transport, self.look(), False)
         self._is_alive = parse_node(node)["ready"]
@@ -214,15 +227,50 @@ class PacedDrain(Drain):
             held.update(dict.fromkeys(map(identity, bound), "can run only on this node, and leaves last"))
         return held
 
+    def _warn_of_outage(self, owner: Owner | None, why: str) -> None:
+        self.warnings[owner, self.node] = f"The drain of {self.node} interrupts {owner}: {why}."
+
+    def _release(self, pod: KubernetesObject) -> None:
+        try:
+            replace_first.release(self._transport, pod)
+        except Refused as error:
+            if not self._settings.fall_back:
+                raise
+            self._warn_of_outage(self._reader.workload(pod), str(error))
+
+    def _fall_back(self, waiting: Sequence[KubernetesObject], held: dict[Pod, str]) -> None:
+        """End the wait of pods whose replacement does not come. One that has been created keeps its head start."""
+        for pod in filter(released, waiting):
+            which, owner = identity(pod), self._reader.workload(pod)
+            if owner not in self._pacer.recoveries:
+                continue
+            seen = self._pacer.recoveries[owner].seen
+            why = replace_first.why_in_vain(seen, self._overlaps.setdefault(which, replace_first.overlap(self._deadline)))
+            if which not in self._given_up:
+                self._deadline.renew()
+                if not why:
+                    continue
+                self._given_up.add(which)
+                if not seen.serving:
+                    self._warn_of_outage(owner, f"its replacement {why} while the old pod runs")
+            if replace_first.has_successor(seen):
+                held.pop(which, None)
+            else:
+                # A budget allows no eviction while none of its pods has a controller.
+                replace_first.put_back(self._transport, pod)
+                held[which] = "returns to its ReplicaSet"
+
     def held(self, waiting: Sequence[KubernetesObject]) -> dict[Pod, str]:
         """Return the pods that have to wait for their workload or their Job, with the reason; start the replacements that come first."""
         self._look_for_peers()
         held = {**self._pacer.held(waiting, self._draining, self._now()), **self._held_jobs(waiting)}
+        if self._settings.fall_back:
+            self._fall_back(waiting, held)
         for pod in waiting:
             which = identity(pod)
             if which in self._first and which not in held and serves(pod):
                 self._first.remove(which)
-                replace_first.release(self._transport, pod)
+                self._release(pod)
                 held[which] = "waits for its replacement"
         for workload, recovery in self._pacer.recoveries.items():
             if recovery.seen.pods and recovery.stalled:

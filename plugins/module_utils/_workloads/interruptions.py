@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, tolerance
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, is_steered, tolerance
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading, Replica
 
 # The causes for which ready pods stop before their replacements run.
@@ -25,6 +25,7 @@ class Visits(NamedTuple):
     drain: bool = True
     remove: bool = False
     replace_first: bool = False
+    fall_back: bool = False
 
 
 class Interruption(TypedDict):
@@ -80,6 +81,8 @@ def _of_workload(owner: Owner, reading: Reading, visits: Visits, gone: int) -> I
         # An emptyDir on disk survives a reboot.
         loses_data = bool(pod.empty_dirs) if visits.drain or visits.remove else "Memory" in pod.empty_dirs
         stops = _cause(owner, pod, ready, visits, placement, gone, pod.needs.name in skewed)
+        if stops == "replaced_first" and visits.fall_back and is_steered(reading.lookup(owner)):
+            stops = "single"
         if owner.is_job:
             stops = "job_fails" if fatal else stops
         elif not stops and pod.ready and len(holding) == 1 and reading.allowances.get(pod.needs.name, 0) >= ready:

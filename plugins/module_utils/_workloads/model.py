@@ -81,6 +81,11 @@ def tolerance(workload: Mapping[str, Any] | None) -> int:
     return max(1, min(number * replicas // 100 if is_percentage else number, replicas - 1))
 
 
+def is_steered(workload: Mapping[str, Any] | None) -> bool:
+    """Tell whether somebody else decides when a Deployment gets pods: an operator, which may count them, or whoever has paused it."""
+    return bool(workload and (workload["spec"].get("paused") or controller(workload)))
+
+
 def may_replace_first(workload: Mapping[str, Any] | None, pod: Mapping[str, Any], access_modes: Callable[[str], Iterable[str]]) -> bool:
     """Tell whether a pod is the one replica of a Deployment that may have a second on another node. `access_modes` takes the name of a claim."""
     if not workload or workload["spec"].get("replicas", 1) != 1 or not _rolling(workload, "maxSurge")[0]:

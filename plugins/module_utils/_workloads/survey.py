@@ -92,7 +92,7 @@ class Replica(NamedTuple):
 
 def _essentials(workload: KubernetesObject) -> KubernetesObject:
     metadata = {"namespace": workload["metadata"]["namespace"], "ownerReferences": workload["metadata"].get("ownerReferences", [])}
-    return {"metadata": metadata, "spec": {name: value for name, value in workload.get("spec", {}).items() if name in ("replicas", "strategy")}}
+    return {"metadata": metadata, "spec": {name: value for name, value in workload.get("spec", {}).items() if name in ("replicas", "strategy", "paused")}}
 
 
 class Reading:

@@ -111,6 +111,7 @@ def from_pairs(value: Any) -> Any:
 CONVERSIONS: dict[str, Callable[[Any], Any]] = {
     "str": to_text,
     "bool": to_bool,
+    "bool | None": to_bool,
     "int": to_int,
     "int | None": to_int,
     "int | str": lambda value: to_int(to_text(value)),

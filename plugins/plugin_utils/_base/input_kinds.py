@@ -46,6 +46,7 @@ def _is_mapping_of(value: object, kind: type) -> bool:
 KINDS: dict[str, Kind] = {
     "str": Kind(lambda value: isinstance(value, str), "write a text, in quotes if it looks like a number", "text"),
     "bool": Kind(lambda value: isinstance(value, bool), "write true or false", "boolean"),
+    "bool | None": Kind(lambda value: isinstance(value, bool), "write true or false", "boolean"),
     "int": Kind(_is_int, "write a whole number", "whole number"),
     "int | None": Kind(_is_int, "write a whole number, or null for the default", "whole number"),
     "int | str": Kind(lambda value: _is_int(value) or isinstance(value, str), "write a whole number or a percentage", "whole number or percentage"),

@@ -35,8 +35,10 @@ class MaintenanceInputs:
     drain_job_timeout: int = option(
         60, "Time in seconds that a drain gives the running pods of Jobs to finish before it evicts those that are retried.", check=_not_negative
     )
-    drain_replace_first: bool = option(
-        False, "Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that."
+    drain_replace_first: bool | None = option(
+        None,
+        "Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that. With `true`, a drain "
+        "stops if the replacement does not come. Not set: where that is safe, and otherwise the pod is evicted as usual.",
     )
     gates: list[dict[str, Any]] = option(
         [],

@@ -34,7 +34,7 @@ OF_ROLES = {
     "containerd_source": "containerd_source",
     "containerd_version": "containerd_version",
     "drain_job_timeout": "node_maintenance_job_timeout",
-    "drain_replace_first": "node_maintenance_replace_first",
+    "drain_replace_first": "node_maintenance_replace_first node_maintenance_fall_back",
     "drain_timeout": "node_maintenance_drain_timeout",
     "endpoint_address": "endpoint_address haproxy_virtual_address keepalived_vip",
     "endpoint_second_address": "keepalived_second_vip",

@@ -10,6 +10,7 @@ node_maintenance_evict_unmanaged: false
 node_maintenance_fail_jobs: false
 node_maintenance_ignore_admission: false
 node_maintenance_replace_first: false
+node_maintenance_fall_back: false
 node_maintenance_leave_balancers: false
 node_maintenance_wave: []
 node_maintenance_interrupted: []

@@ -48,6 +48,11 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.16.0
+      node_maintenance_fall_back:
+        description: Whether a replacement comes first only where that is safe, and its old pod is evicted after half of the drain's timeout at the latest.
+        type: bool
+        default: false
+        version_added: 0.25.0
       node_maintenance_leave_balancers:
         description: Whether a drained node also leaves the load balancers of Services.
         type: bool

@@ -45,6 +45,7 @@
         wave: "{{ node_maintenance_wave }}"
         job_timeout: "{{ node_maintenance_job_timeout }}"
         replace_first: "{{ node_maintenance_replace_first }}"
+        fall_back: "{{ node_maintenance_fall_back }}"
         leave_balancers: "{{ node_maintenance_leave_balancers }}"
         interrupted: "{{ node_maintenance_interrupted }}"
       delegate_to: "{{ node_maintenance_serving }}"
@@ -120,6 +121,7 @@
         port: "{{ node_maintenance_api_balancer.port | default(omit) }}"
         since: "{{ __node_maintenance_enter_reported.since }}"
         wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
+        observed: "{{ node_maintenance_api_balancer.observed | default(omit) }}"
       delegate_to: "{{ node_maintenance_api_balancer.watcher | default(node_maintenance_serving) }}"
       register: __node_maintenance_enter_balanced
       when: node_maintenance_api_balancer | length > 0

@@ -25,7 +25,8 @@ def questions(plan: Mapping[str, Any], procedure: Procedure, hosts: Collection[s
     nodes = [plan["visits"][host]["name"] for host in hosts if plan["visits"][host]["enters"] and not plan["visits"][host].get("keeps_pods")]
     if not nodes or not (plan["drains"] or plan["leaving"] or UPDATE_SYSTEM in procedure.words):
         return None
-    return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": plan["inputs"]["drain_replace_first"]}
+    first = plan["inputs"]["drain_replace_first"]
+    return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": first is not False, "fall_back": first is None}
 
 
 def _fails_jobs(plan: Mapping[str, Any]) -> bool:
@@ -35,6 +36,7 @@ def _fails_jobs(plan: Mapping[str, Any]) -> bool:
 def _headings(plan: Mapping[str, Any]) -> dict[str, str]:
     removes, patience = bool(plan["leaving"]), plan["inputs"]["drain_job_timeout"] if plan["drains"] else 0
     awaited = f"Jobs that an eviction would fail for good; the run stops if they outlast cluster_drain_timeout (-e {FAIL_JOBS}=yes gives them up)"
+    insists = plan["inputs"].get("drain_replace_first")
     given_up = f"Jobs that fail for good{f' unless they finish within {patience} s' if patience else ''} ({FAIL_JOBS})"
     return {
         "job_fails": given_up if _fails_jobs(plan) else awaited,
@@ -45,7 +47,7 @@ def _headings(plan: Mapping[str, Any]) -> dict[str, str]:
         "single": "One replica, down until its replacement is ready",
         "replaceable": "One replica, down until its replacement is ready (cluster_drain_replace_first would keep it up)",
         "budget": "Their PodDisruptionBudget lets all pods go at once",
-        "replaced_first": "One replica, kept up: its replacement starts first",
+        "replaced_first": "One replica, kept up: its replacement starts first" if insists else "One replica, kept up if its replacement can start first",
         "job": f"Jobs, evicted unless they finish within {patience} s (cluster_drain_job_timeout)" if patience else "Jobs, stopped without time to finish",
         "empty_dir": "Data in emptyDir is lost",
     }

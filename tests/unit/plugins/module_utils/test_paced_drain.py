@@ -61,7 +61,7 @@ class World:
         self.now, self.numbers, self.lock = 0.0, count(10), threading.Lock()
         self.apps, self.pods, self.budgets, self.at, self.warnings = {}, [], [], {}, []
         self.others = {"example.org/v1": {"resources": [{"name": name, "kind": "Cluster", "namespaced": True} for name in ("clusters", "clusters/scale")]}}
-        self.evicted, self.least = {}, {}
+        self.evicted, self.least, self.lists = {}, {}, {}
         self.full, self.crashing, self.denial, self.delay = (), False, "", 0
 
     def app(self, name, nodes, kind="Deployment", top=None, rolling=None, **spec):
@@ -122,7 +122,7 @@ class World:
 
     def read(self, words, query):
         pods = [pod for pod in self.pods if "nodeName" not in query or query.endswith(f"={pod['spec'].get('nodeName')}")]
-        lists = {"pods": pods, "nodes": list(self.nodes.values()), "poddisruptionbudgets": self.budgets}
+        lists = {"pods": pods, "nodes": list(self.nodes.values()), "poddisruptionbudgets": self.budgets, **self.lists}
         if words[-1] in lists:
             return {"items": lists[words[-1]]}
         return self.nodes.get(words[-1]) if words[-2] == "nodes" else self.others.get("/".join(words[-2:]))

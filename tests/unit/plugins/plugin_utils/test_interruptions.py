@@ -33,7 +33,7 @@ def allowing(evictions):
     return {"metadata": metadata("db"), "spec": {"selector": {"matchLabels": {"app": "db"}}}, "status": {"disruptionsAllowed": evictions}}
 
 
-def found(pods, nodes=("w1",), budgets=(), **options):
+def found(pods, nodes=("w1",), budgets=(), paused=False, **options):
     pages = lists(
         jobs=[{"metadata": metadata(name), "spec": {"backoffLimit": limit}} for name, limit in (("once", 0), ("twice", 1))],
         poddisruptionbudgets=budgets,
@@ -42,7 +42,7 @@ def found(pods, nodes=("w1",), budgets=(), **options):
         persistentvolumes=VOLUMES,
         persistentvolumeclaims=[{"metadata": metadata(mode), "spec": {"accessModes": [mode]}} for mode in ("ReadWriteOnce", "ReadWriteMany")],
         replicasets=[{"metadata": metadata("admin-1", "Deployment admin")}],
-        deployments=[{"metadata": metadata("admin"), "spec": {"replicas": 1, "strategy": {"rollingUpdate": {"maxSurge": "25%"}}}}],
+        deployments=[{"metadata": metadata("admin"), "spec": {"replicas": 1, "paused": paused, "strategy": {"rollingUpdate": {"maxSurge": "25%"}}}}],
     )
     return find_interruptions(Reading(pages), Visits(frozenset(nodes), **options))
 
@@ -59,6 +59,9 @@ def found(pods, nodes=("w1",), budgets=(), **options):
         ([ADMIN], {}, {"replaceable": True}),
         ([ADMIN], {"nodes": ["w2"]}, {}),
         ([ADMIN], {"replace_first": True}, {"replaced_first": False}),
+        ([ADMIN], {"replace_first": True, "fall_back": True}, {"replaced_first": False}),
+        ([ADMIN], {"replace_first": True, "fall_back": True, "paused": True}, {"single": True}),
+        ([ADMIN], {"replace_first": True, "paused": True}, {"replaced_first": False}),
         ([pod("admin-0", "w1", "ReplicaSet admin-1", volumes=claim("ReadWriteOnce"))], {"replace_first": True}, {"single": True}),
         ([pod("admin-0", "w1", "ReplicaSet admin-1", volumes=claim("ReadWriteMany"))], {}, {"replaceable": True}),
         (SPREAD, {}, {"no_place": False}),
