@@ -22,8 +22,6 @@ locals {
     }
     control_planes = { hosts = { for name in keys(var.control_planes) : name => local.hosts[name] } }
     workers        = { hosts = { for name in keys(var.workers) : name => local.hosts[name] } }
-    # Ansible warns of a group that does not exist.
-    proxies = { hosts = {} }
   }
 }
 

@@ -1,16 +1,14 @@
-"""The inventory of the guests: a copy of inventories/onprem, and one file with what a user would fill in."""
+"""The inventory of the guests: what a user would write, as in inventories/onprem."""
 
 from __future__ import annotations
 
 import json
-import secrets
-import shutil
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
 from .guests import Guest, has_kvm
-from .places import KEYS, PROXY, ROOT, SERVER, VIP
+from .places import KEYS, PROXY, SERVER, VIP
 
 
 def inputs(source: str, bundle: Path) -> dict[str, Any]:
@@ -39,7 +37,7 @@ def _write(file: Path, values: Mapping[str, Any]) -> None:
 
 
 def write(directory: Path, guests: Iterable[Guest], source: str, bundle: Path) -> None:
-    shutil.copytree(ROOT / "inventories/onprem", directory)
+    (directory / "group_vars/all").mkdir(parents=True)
     groups: dict[str, dict[str, dict[str, Any]]] = {group: {"hosts": {}} for group in ("control_planes", "workers", "proxies")}
     for guest in guests:
         groups[guest.group]["hosts"][guest.name] = {"ansible_host": guest.address}
@@ -49,6 +47,4 @@ def write(directory: Path, guests: Iterable[Guest], source: str, bundle: Path) -
     connection["ansible_ssh_timeout"] = "60"
     # An emulated API server cannot complete the TLS handshakes of the default rates.
     measuring = {} if has_kvm() else {"measured_rate": 1, "measured_write_rate": 1}
-    # Ansible reads it after cluster.yml and connection.yml.
-    _write(directory / "group_vars/all/lab.yml", inputs(source, bundle) | connection | measuring)
-    _write(directory / "group_vars/all/vault.yml", {"vault_statistics_password": secrets.token_hex(12)})
+    _write(directory / "group_vars/all/lab.yml", inputs(source, bundle) | {"ansible_user": "deploy"} | connection | measuring)

@@ -25,6 +25,7 @@ def clone_with_a_vault(work):
     command("git", "clone", "--quiet", ROOT, clone)
     shutil.copytree(clone / "inventories/onprem", clone / "inventories/mine")
     vault = clone / "inventories/mine/group_vars/all/vault.yml"
+    vault.parent.mkdir(parents=True)
     vault.write_text("vault_statistics_password: not-to-be-shipped\n")
     (work / "password").write_text("not-a-secret\n")
     command("ansible-vault", "encrypt", f"--vault-password-file={work / 'password'}", vault)
@@ -56,7 +57,8 @@ def install(cluster, work, source):
     installed = home / ".ansible/collections/ansible_collections/quorum/kubeadm"
     assert sorted(path.name for path in (installed / "inventories").iterdir()) == ["aws", "cloud", "onprem"]
 
-    shutil.copy(clone / "ansible.cfg", directory)
+    # The harness reads the short output and the result file. All else is as without an ansible.cfg.
+    (directory / "ansible.cfg").write_text("[defaults]\nstdout_callback = quorum.kubeadm.terminal\ncallbacks_enabled = quorum.kubeadm.result_file\n")
     shutil.rmtree(clone)
     cluster.directory, cluster.inventory = directory, Inventory(directory / "inventories/mine")
     cluster.inventory.reset(nodes=NODES)

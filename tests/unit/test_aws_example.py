@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
 from .samples import clean_machine
-from .test_inventories import COPIED, DEFAULTS, ROOT, load
+from .test_inventories import COPIED, ROOT, load
 
 EXAMPLE = COPIED / "aws"
 # As `tofu apply` has written it against moto.
@@ -69,13 +69,6 @@ def test_the_security_groups_admit_what_the_firewalls_would(inventory):
 def test_the_load_balancer_has_the_collections_ports():
     numbers = re.findall(r"^ +port += (\d+)$", (EXAMPLE / "balancer.tf").read_text(), re.MULTILINE)
     assert list(map(int, numbers)) == [ports.API_SERVER, ports.API_SERVER, ports.API_HEALTH]
-
-
-def test_its_versions_and_availability_are_those_of_the_other_examples():
-    variables = EXAMPLE / "inventory/group_vars/all"
-    versions = {name: value for name, value in yaml.safe_load((variables / "cluster.yml").read_text()).items() if name.endswith("_version")}
-    assert versions and versions == {name: DEFAULTS[name] for name in versions}
-    assert yaml.safe_load((variables / "availability.yml").read_text()) == yaml.safe_load((COPIED / "cloud/group_vars/all/availability.yml").read_text())
 
 
 def test_a_group_of_a_dynamic_inventory_becomes_workers_as_the_manual_shows(inventory):

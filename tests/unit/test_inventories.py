@@ -9,7 +9,6 @@ import base64
 import ipaddress
 import json
 import re
-import shutil
 from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
@@ -30,7 +29,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
 from .company import ROOT as ROOT_CA, Issued
@@ -38,19 +36,9 @@ from .samples import clean_machine
 
 ROOT = Path(__file__).parents[2]
 COPIED = ROOT / "inventories"
-# What a user has to write, and what makes the inventory one of its kind.
-YOURS = {
-    "onprem": {"cluster_endpoint_name", "cluster_endpoint_address", "cluster_statistics_password"},
-    "cloud": {"cluster_endpoint_name", "cluster_endpoint_address", "cluster_endpoint_type", "cluster_balancer_check"},
-}
 # Addresses that RFC 5737 gives to documentation.
 NOBODYS = {"onprem": "192.0.2.0/24", "cloud": "198.51.100.0/24"}
-TEXTS = {name: (COPIED / name / "group_vars" / "all" / "cluster.yml").read_text(encoding="utf-8") for name in YOURS}
-COMMENTED = re.compile(rf"^# ({PREFIX}\w+:(?: .+|(?:\n#   .+)+))$", re.MULTILINE)
-# What examples have in a vault is a key.
-IN_A_VAULT = re.compile(r'"\{\{ vault_\w+ \}\}"')
 KEY = base64.b64encode(bytes(32)).decode()
-EXAMPLES = [(name, yaml.safe_load(IN_A_VAULT.sub(KEY, line.replace("\n# ", "\n")))) for name, text in TEXTS.items() for line in COMMENTED.findall(text)]
 DEFAULTS = {PREFIX + definition.name: definition.metadata["default"] for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 AVAILABILITY = yaml.safe_load((COPIED / "lab/group_vars/all/availability.yml").read_text(encoding="utf-8"))
 
@@ -65,6 +53,12 @@ CREDENTIALS = JoinFacts(
 )
 
 Variables = dict[str, dict[str, Any]]
+
+
+@pytest.fixture(autouse=True)
+def empty_home(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """The examples name a kubeconfig there."""
+    monkeypatch.setenv("HOME", str(tmp_path))
 
 
 def load(directory: Path) -> tuple[Groups, Variables]:
@@ -103,32 +97,11 @@ def test_every_input_is_accepted(name: str) -> None:
     assert read_inputs(variables).problems == []
 
 
-def test_the_password_is_all_that_is_missing() -> None:
-    with pytest.raises(Refused) as refused:
-        make_plan(request("onprem"))
-    assert [problem.subject for problem in refused.value.problems] == ["cluster_statistics_password"]
-
-
-def test_with_a_password_it_is_a_plan() -> None:
-    plan = make_plan(request("onprem", cluster_statistics_password="s3cret"))
+def test_on_premises_nothing_more_is_needed() -> None:
+    plan = make_plan(request("onprem"))
     assert plan["primary"] == "cp1" and plan["joining"] == ["cp2", "cp3", "w1", "w2", "w3"]
-    assert list(plan["proxies"]) == ["cp1", "cp2", "cp3"]
+    assert list(plan["proxies"]) == ["cp1", "cp2", "cp3"] and plan["fetch_kubeconfig_server"] == "192.0.2.10:16443"
     assert plan["warnings"] == []
-
-
-@pytest.mark.parametrize(("kind", "budget", "through_endpoint"), [("vip", 20, True), ("node_local", 20, False), ("load_balancer", 40, False)])
-def test_the_inputs_for_a_lost_machine_follow_the_endpoint_type(tmp_path, kind, budget, through_endpoint):
-    shutil.copytree(COPIED / "onprem", tmp_path / "mine")
-    (tmp_path / "mine/group_vars/all/cluster.yml").write_text(TEXTS["onprem"].replace("endpoint_type: vip", f"endpoint_type: {kind}"))
-    own = {"cluster_statistics_password": "s3cret", **({"cluster_endpoint_address": None} if kind == "node_local" else {})}
-    inputs = make_plan(request(str(tmp_path / "mine"), **own))["inputs"]
-    assert (inputs["node_loss_budget"], inputs["pods_use_endpoint"]) == (budget, through_endpoint)
-
-
-def test_a_budget_in_cluster_yml_wins(tmp_path):
-    shutil.copytree(COPIED / "onprem", tmp_path / "mine")
-    (tmp_path / "mine/group_vars/all/cluster.yml").write_text(TEXTS["onprem"] + "cluster_node_loss_budget: 47\n")
-    assert load(tmp_path / "mine")[1]["w1"]["cluster_node_loss_budget"] == 47
 
 
 def test_the_benchmarks_undo_each_input_for_a_lost_machine():
@@ -139,13 +112,13 @@ def test_a_cloud_needs_nothing_more() -> None:
     plan = make_plan(request("cloud"))
     assert plan["primary"] == "cp1" and plan["joining"] == ["cp2", "cp3", "w1", "w2", "w3"]
     assert plan["proxies"] == {} and plan["warnings"] == []
-    assert plan["endpoint"]["host_port"] == "api.example.org:6443"
+    assert plan["endpoint"]["host_port"] == "api.kubeadm.internal:6443" and plan["fetch_kubeconfig_server"] == "198.51.100.10:6443"
     assert plan["balancer"]["test"] == "fail" and plan["balancer"]["listen"]
 
 
 @pytest.mark.parametrize(("address", "workers"), [("198.51.100.10", "198.51.100.10"), (None, "")], ids=["address", "name only"])
 def test_the_name_in_a_cloud_has_its_stages(address: str | None, workers: str) -> None:
-    asked = request("cloud", cluster_endpoint_address=address)
+    asked = request("cloud", cluster_endpoint_name="api.example.org", cluster_endpoint_address=address)
     for machine in asked.found.values():
         machine["resolved"] = {"addresses": ["198.51.100.10"], "hosts_file": [], "stale_copies": []}
     nodes = make_plan(asked)["nodes"]
@@ -154,29 +127,24 @@ def test_the_name_in_a_cloud_has_its_stages(address: str | None, workers: str) -
     assert {host: node["endpoint_address_joined"] for host, node in nodes.items()} == own | dict.fromkeys(["w1", "w2", "w3"], workers)
 
 
-@pytest.mark.parametrize("name", YOURS)
+@pytest.mark.parametrize("name", NOBODYS)
 def test_addresses_are_nobodys(name: str) -> None:
     _groups, variables = load(COPIED / name)
     addresses = {values[key] for values in variables.values() for key in ("ansible_host", "cluster_endpoint_address")}
     assert len(addresses) == 7 and all(ipaddress.ip_address(address) in ipaddress.ip_network(NOBODYS[name]) for address in addresses)
 
 
-@pytest.mark.parametrize("name", YOURS)
-def test_what_is_said_to_be_the_default_is(name: str) -> None:
-    written = yaml.safe_load(TEXTS[name])
-    assert YOURS[name] < set(written)
-    assert {key: value for key, value in written.items() if key not in YOURS[name]} == {key: DEFAULTS[key] for key in written if key not in YOURS[name]}
+@pytest.mark.parametrize("name", NOBODYS)
+def test_an_example_is_one_short_file(name: str) -> None:
+    (file,) = (COPIED / name).iterdir()
+    assert len(file.read_text(encoding="utf-8").splitlines()) <= 15
 
 
-@pytest.mark.parametrize(("name", "example"), EXAMPLES, ids=[f"{name} {next(iter(example))}" for name, example in EXAMPLES])
-def test_commented_examples_are_accepted_too(name: str, example: dict[str, Any]) -> None:
-    assert read_inputs({"cp1": {**yaml.safe_load(TEXTS[name]), **example}}).problems == []
-
-
-@pytest.mark.parametrize("name", YOURS)
-def test_no_commented_example_is_overlooked(name: str) -> None:
-    looks_like_one = re.findall(rf"^#\s*{PREFIX}\w+\s*:", TEXTS[name], re.MULTILINE)
-    assert len(COMMENTED.findall(TEXTS[name])) == len(looks_like_one) > 0
+@pytest.mark.parametrize("page", ["README.md", "README.zh-CN.md", "docs/install/first-cluster.md"])
+def test_the_first_pages_show_the_example_and_use_its_kubeconfig(page: str) -> None:
+    text, example = (re.sub(r"(?m)^#.*\n", "", path.read_text(encoding="utf-8")) for path in (ROOT / page, COPIED / "onprem/hosts.ini"))
+    assert f"```ini\n{example}```" in text
+    assert f"kubectl --kubeconfig {load(COPIED / 'onprem')[1]['cp1']['cluster_fetch_kubeconfig_to']} get nodes" in text
 
 
 @pytest.mark.parametrize("host", RELEASED)

@@ -115,11 +115,12 @@ def test_make_has_the_targets(page):
 
 
 def test_the_first_screen_has_the_commands_and_that_of_ci():
-    screen = "\n".join(PAGES["README.md"].splitlines()[:30])
-    commands = [line.partition("#")[0].strip() for line in FENCED.findall(screen)[0].splitlines()[1:-1]]
+    _inventory, first = FENCED.findall("\n".join(PAGES["README.md"].splitlines()[:30]))
+    assert [line.split()[0] for line in first.splitlines()[1:-1]] == ["ansible-galaxy", "ansible-playbook", "kubectl"]
+    commands = [line.partition("#")[0].strip() for line in FENCED.findall(PAGES["README.md"])[2].splitlines()[1:-1]]
     assert commands == ["make demo", "make test"]
     assert commands[1] in (ROOT / ".ci" / "run").read_text(encoding="utf-8").splitlines()
-    assert "site.yml" in PLAYED.findall(screen)
+    assert PLAYED.findall(first) == ["quorum.kubeadm.site"]
 
 
 def test_no_page_depends_on_the_address_of_the_repository():

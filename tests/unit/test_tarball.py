@@ -185,5 +185,5 @@ def test_git_knows_no_inventory_of_a_user(tmp_path: Path) -> None:
     ignores = ["git", f"--git-dir={tmp_path}", "--work-tree=.", "check-ignore", "--quiet", "--no-index"]
     for name in (name for name in USERS if name.startswith(("inventories/mine/", "inventories/aws"))):
         assert subprocess.run([*ignores, name], cwd=ROOT, check=False).returncode == 0, name
-    for name in ("inventories/aws/main.tf", "inventories/cloud/hosts.yml", "inventories/lab/hosts.yml", "inventories/onprem/hosts.yml"):
+    for name in ("inventories/aws/main.tf", "inventories/cloud/hosts.ini", "inventories/lab/hosts.yml", "inventories/onprem/hosts.ini"):
         assert subprocess.run([*ignores, name], cwd=ROOT, check=False).returncode == 1, name

@@ -50,7 +50,7 @@ def test_the_inventory_for_upstream_keeps_every_source_of_the_example(tmp_path):
 def test_the_inventory_sets_only_addresses_and_sources(tmp_path, source):
     inventory.write(tmp_path / "inventory", GUESTS.values(), source, tmp_path)
     variables = tmp_path / "inventory/group_vars/all"
-    assert (variables / "cluster.yml").read_text() == (places.ROOT / "inventories/onprem/group_vars/all/cluster.yml").read_text()
+    assert [file.name for file in variables.iterdir()] == ["lab.yml"]
     names = [name for name in yaml.safe_load((variables / "lab.yml").read_text()) if name.startswith("cluster_")]
     assert [name for name in names if not name.endswith(("_name", "_address", "_source", "_path", "_url", "_mirrors", "_manifest"))] == []
 

@@ -48,7 +48,8 @@ def test_every_playbook_begins_with_the_look(path: Path) -> None:
     first, *others = read(path)
     if path.stem == "support_archive":
         # It goes on after their errors.
-        assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/nodes/facts_and_plan.yml" and first["vars"]["procedure"] == path.stem
+        assert [task["ansible.builtin.import_tasks"] for task in first["tasks"][:2]] == ["tasks/nodes/sudo.yml", "tasks/nodes/facts_and_plan.yml"]
+        assert first["vars"]["procedure"] == path.stem
         return
     if path.stem == "bundle":
         # It contacts no host.
