@@ -11,7 +11,7 @@
 # These files share tasks/endpoint/proxies.yml, which runs the role haproxy, and name.yml, which writes /etc/hosts with the role endpoint.
 # For HAProxy's health checks, proxies.yml first creates the cluster CA (a part of kubeadm_init) and a health reporter on each control plane.
 # vip.yml also includes forwarder.yml, for cluster_forwarded_ports.
-# A load balancer is not set up here: site_prepare.yml has tested it. With cluster_balancer_check: reporter, it asks the same health reporters.
+# A load balancer is not set up here: site_prepare.yml has tested it. It may ask the same health reporters.
 - name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"
   gather_facts: false

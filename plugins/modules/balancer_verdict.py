@@ -63,7 +63,7 @@ options:
     type: bool
     default: false
   check:
-    description: What the health check is meant to ask, V(readyz) or V(reporter). If empty, the health check is not judged.
+    description: What the health check is meant to ask, V(readyz), V(reporter), or V(auto) for either. If empty, the health check is not judged.
     type: str
     default: ""
     version_added: 0.22.0

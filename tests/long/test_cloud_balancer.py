@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Maintenance behind the lab's models of three providers' load balancers.
 
-All stand before one cluster at once, on ports of one machine. Each has a second port with the check of `cluster_balancer_check: readyz`, which knows nothing
+All stand before one cluster at once, on ports of one machine. Each has a second port with a check of /readyz, which knows nothing
 of the health reporter: so the same run shows what that check loses. Runs watch only the endpoint, so that is the slowest one. In the reboot, traffic lingers
 for as long as on AWS. In the other tests it ends sooner, and yet later than an API server can delay its shutdown.
 """
@@ -23,13 +23,13 @@ from harness import client, machines, renewal
 from harness.checks import assert_idle, assert_no_request_lost, assert_version
 from harness.commands import AS_ROOT, command, report
 from harness.inventory import PREVIOUS, VERSION
-from harness.lab import BALANCER, REPORTER, REPORTING, add_balancer
+from harness.lab import BALANCED, BALANCER, REPORTER, add_balancer
 from harness.machines import CONTROL_PLANES, CP2, CP3, W1
 from harness.waiting import in_parallel, meanwhile, wait_for
 
 NODES = (*CONTROL_PLANES, W1)
 BUDGET = 40
-INPUTS = {**REPORTING, "cluster_node_loss_budget": BUDGET, "cluster_orderly_shutdown": True}
+INPUTS = {**BALANCED, "cluster_node_loss_budget": BUDGET, "cluster_orderly_shutdown": True}
 READYZ, TCP = {"check_port": 0, "path": "/readyz"}, {"check_port": 0, "path": ""}
 GCP, AWS, ALIBABA = {"provider": "gcp", "linger": 20}, {"provider": "aws", "linger": 12}, {"provider": "alibaba", "linger": 0}
 PORTS = {

@@ -217,8 +217,10 @@ def fail_checks(wait: float, files: Files = Files()) -> bool:
         files.report.unlink(missing_ok=True)
         processes.send([pid], signal.SIGUSR1)
         wait_until(files.report.exists, Deadline(PATIENCE), 0.02)
-        counts = [one["connections"] for one in (step_records.load(files.report) or {"others": []})["others"] if one["kind"] in STATUS_CHECKS]
-        if max(counts, default=0) >= RISE:
+        others = (step_records.load(files.report) or {"others": []})["others"]
+        counts = [one["connections"] for one in others if one["kind"] in STATUS_CHECKS]
+        only_connects = not counts and any(one["kind"] == "tcp" and one["connections"] > 1 for one in others)
+        if only_connects or max(counts, default=0) >= RISE:
             break
     processes.send([pid], signal.SIGUSR2)
     return bool(counts)

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import shown_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.health_requests import is_reporter_asked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 # While it exists, the health reporter of the role haproxy says that the API server is not ready. It names who has set it; that of the renewal timer is empty.
@@ -53,6 +54,12 @@ class Balancer(NamedTuple):
     """Seconds that it may take to follow a health check."""
     addresses: Sequence[str] = ()
     """In place of those to which `host` resolves here."""
+    observed: bool = False
+    """The owner has not said that it asks the health reporter."""
+
+    def asks(self, root: Path) -> bool:
+        """Tell whether it is worth waiting for on this host, now."""
+        return not self.observed or is_reporter_asked(root)
 
 
 class Result(NamedTuple):

@@ -82,7 +82,8 @@ class Renewer:
         self._root = root
         self._settings = json.loads((root / status.SETTINGS).read_bytes())
         self._server = read_api_server(root)
-        self._balancer = balancer.Balancer(**self._settings["balancer"]) if "balancer" in self._settings else None
+        given = balancer.Balancer(**self._settings["balancer"]) if "balancer" in self._settings else None
+        self._balancer = given if given and given.asks(root) else None
         self._name = read_etcd_facts(root)["name"] or read_node_name(root) or ""
 
     def attempt(self) -> None:

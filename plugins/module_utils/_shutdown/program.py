@@ -85,13 +85,14 @@ def _leave_api_balancer(root: Path) -> None:
     # Whoever has set the mark has waited too.
     if not given or not server or (root / balancer.OUT_OF_SERVICE).exists():
         return
+    where = balancer.Balancer(given[0], int(given[1]), float(given[2]), observed="observed" in given[3:])
 
     def is_last() -> bool:
         return not kubelet_server.another_ready(local_kubectl(Deadline(MARKING), root), server, root, _why_no_substitute)
 
     # Again during the wait, since all control planes may be shutting down together.
-    if not is_last():
-        _say(balancer.leave(root, balancer.Balancer(given[0], int(given[1]), float(given[2])), server, "shutdown", is_last))
+    if where.asks(root) and not is_last():
+        _say(balancer.leave(root, where, server, "shutdown", is_last))
 
 
 def _leave_services(root: Path) -> list[KubernetesObject]:

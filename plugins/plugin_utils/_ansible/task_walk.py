@@ -19,7 +19,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
-KEYWORDS = frozenset({"name", "when", "vars", "register", "loop", "check_mode", "changed_when", "run_once", "no_log"})
+KEYWORDS = frozenset({"name", "when", "vars", "register", "loop", "check_mode", "changed_when", "run_once", "no_log", "throttle"})
 INCLUDES = ("ansible.builtin.include_tasks", "ansible.builtin.include_role")
 ROLE_OPTIONS = frozenset({"name", "tasks_from", "rolespec_validate"})
 SKIPPED = {"changed": False, "skipped": True}

@@ -97,10 +97,10 @@ class EndpointInputs:
         choices=("fail", "warn", "skip"),
     )
     balancer_check: str = option(
-        "readyz",
-        "What the load balancer's health check asks: `readyz`, the API server itself; `reporter`, a health reporter on each control plane (HTTP, port "
-        "16445), with which a control plane leaves the load balancer before maintenance. See `docs/install/load-balancer.md`.",
-        choices=("readyz", "reporter"),
+        "auto",
+        "`auto`: each control plane runs a health reporter (HTTP, port 16445), and leaves the load balancer before maintenance if that is seen to ask it. "
+        "`reporter`: it always does. `readyz`: no reporter runs. See `docs/install/load-balancer.md`.",
+        choices=("auto", "readyz", "reporter"),
     )
     balancer_wait: int = option(180, "Seconds that the load balancer may take to follow a change of a control plane's health.", check=_positive)
     failover_budget: float = option(
@@ -111,8 +111,8 @@ class EndpointInputs:
     )
 
     @property
-    def balancer_asks_reporters(self) -> bool:
-        return ENDPOINT_TYPES[self.endpoint_type].balanced and self.balancer_check == "reporter"
+    def balancer_has_reporters(self) -> bool:
+        return ENDPOINT_TYPES[self.endpoint_type].balanced and self.balancer_check != "readyz"
 
 
 @dataclass(frozen=True)

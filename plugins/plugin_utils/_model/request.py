@@ -128,6 +128,7 @@ class Node(Membership):
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
     own_proxies: list[str]
+    reporter_asked: NotRequired[bool]
     proxy_authorities: NotRequired[str]
     forwarder: NotRequired[Forwarder]
     forwarder_rules: NotRequired[bool]

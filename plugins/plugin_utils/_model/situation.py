@@ -189,14 +189,14 @@ class Situation:
             "control_plane": host.control_plane,
             "etcd_member": host in self.etcd_members,
             "proxy": self.is_proxy(host),
-            "proxied": host.control_plane and (bool(self.proxies) or self.inputs.balancer_asks_reporters),
+            "proxied": host.control_plane and (bool(self.proxies) or self.inputs.balancer_has_reporters),
             "monitored": bool(self.inputs.metrics_networks),
         }
         given: dict[int, dict[str, Any]] = {
             ports.ENDPOINT: {"number": self.endpoint_port, "address": self.endpoint_type.proxy_address},
             ports.STATISTICS: {"address": host.inputs.statistics_address or "own"},
             # The checks of a passthrough load balancer may be addressed to the load balancer itself.
-            ports.API_HEALTH: {"address": "*", "reached_from": ("client",)} if self.inputs.balancer_asks_reporters else {},
+            ports.API_HEALTH: {"address": "*", "reached_from": ("client",)} if self.inputs.balancer_has_reporters else {},
         }
         unused = None if self.inputs.statistics_password else ports.STATISTICS
         needed = (port._replace(**given.get(port.number, {})) for port in ports.PORTS if has[port.on] and port.number != unused)

@@ -341,7 +341,7 @@ def _plan(request: Request) -> Plan:
         vrrp_tests=network_tests.plan_vrrp(situation),
         repository_tests=network_tests.plan_repositories(situation),
         package_managers=package_managers(situation),
-        reporters=[host.host for host in situation.control_planes if situation.proxies or inputs.balancer_asks_reporters],
+        reporters=[host.host for host in situation.control_planes if situation.proxies or inputs.balancer_has_reporters],
         backends=[PlannedBackend(name=host.name, address=str(host.address), port=ports.API_SERVER) for host in situation.control_planes],
         clients=_clients(situation),
         vrrp=Vrrp(

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH, REPORTER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import runs_reporter
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -19,14 +19,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 def _endpoint(situation: Situation) -> Endpoint:
     kind, inputs = situation.endpoint_type, situation.inputs
     endpoint = Endpoint(port=situation.endpoint_port, host_port=situation.endpoint_host_port, balanced=kind.balanced, floating=kind.floating, mover=kind.mover)
-    if inputs.balancer_asks_reporters:
+    if inputs.balancer_has_reporters:
         endpoint["balancer"] = {"host": inputs.endpoint_address or situation.endpoint_host, "port": situation.endpoint_port, "wait": inputs.balancer_wait}
+        if inputs.balancer_check == "auto":
+            endpoint["balancer"]["observed"] = True
     return endpoint
-
-
-def runs_reporter(host: Host) -> bool:
-    """Whether a health reporter runs on the host."""
-    return bool(host.found and any((one["port"], one["process"]) == (API_HEALTH, REPORTER) for one in host.found["listening"]))
 
 
 def balancer_watch(host: Host, serving: Host, situation: Situation) -> dict[str, Any]:
@@ -51,7 +48,7 @@ def _balancer(situation: Situation) -> Balancer:
     if restored and any(host.found["condition"]["leftovers"]["static_pods"] for host in situation.control_planes if host.found):
         ready = False
     # A run that has passed the test and ended before `init` has left health reporters on the listeners' port.
-    if course.initialise and situation.inputs.balancer_asks_reporters and any(map(runs_reporter, situation.control_planes)):
+    if course.initialise and situation.inputs.balancer_has_reporters and any(map(runs_reporter, situation.control_planes)):
         ready = False
     # The API server of an interrupted join may answer or not. It would count as a stranger, and end the run that resets it.
     rejoining = any(course.steps[host.host] == "rejoin" for host in situation.control_planes)

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import asks_reporters, runs_reporter
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.visits import forwarders
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import is_in_service
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import balancer_watch, runs_reporter
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import balancer_watch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.completed import completed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import PlannedLease, PlannedVisit
 
@@ -40,7 +41,7 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
-    if turned_away and ready and situation.inputs.balancer_asks_reporters and runs_reporter(host):
+    if turned_away and ready and asks_reporters(situation) and runs_reporter(host):
         visit["balancer"] = balancer_watch(host, situation.hosts[ready[0]], situation)
     return visit
 
@@ -62,7 +63,7 @@ def _drains(situation: Situation) -> bool:
 
 def _notes(situation: Situation) -> dict[str, str]:
     """What sets a node apart when nodes are visited one after the other."""
-    unreported = [host.host for host in situation.control_planes if situation.inputs.balancer_asks_reporters and host.found and not runs_reporter(host)]
+    unreported = [host.host for host in situation.control_planes if asks_reporters(situation) and host.found and not runs_reporter(host)]
     said = [
         (situation.etcd_leader, "etcd leader"),
         (situation.active_router, "holds the virtual IP"),

@@ -56,8 +56,8 @@ argument_specs:
         default: ""
       balancer_test_check:
         description: >-
-          What the health check is meant to ask: V(readyz), the API server, or V(reporter), port 16445. With either, the listeners also measure how long the
-          load balancer takes to notice a failure.
+          What the health check is meant to ask: V(readyz), the API server; V(reporter), port 16445; V(auto), either. With any of them, the listeners also
+          measure how long the load balancer takes to notice a failure.
         type: str
         default: ""
         version_added: 0.22.0

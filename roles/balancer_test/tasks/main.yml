@@ -17,7 +17,7 @@
       quorum.kubeadm.balancer_listener:
         name: "{{ balancer_test_host }}"
         port: "{{ balancer_test_backend_port }}"
-        health_port: "{{ __balancer_test_health_port if balancer_test_check == 'reporter' else 0 }}"
+        health_port: "{{ __balancer_test_health_port if balancer_test_check in ['auto', 'reporter'] else 0 }}"
         lifetime: "{{ __balancer_test_lifetime }}"
       when: balancer_test_listen and balancer_test_host | length > 0
       register: __balancer_test_opened

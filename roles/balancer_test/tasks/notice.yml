@@ -17,7 +17,7 @@
       quorum.kubeadm.balancer_listener:
         state: unhealthy
         # A load balancer that uses all targets while none is healthy may not have checked yet.
-        wait: "{{ [35, balancer_test_wait | int] | min if balancer_test_check == 'reporter' else 0 }}"
+        wait: "{{ [35, balancer_test_wait | int] | min if balancer_test_check in ['auto', 'reporter'] else 0 }}"
       delegate_to: "{{ __failing | first | default(inventory_hostname) }}"
       register: __balancer_test_failing
       changed_when: false

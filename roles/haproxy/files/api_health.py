@@ -30,6 +30,7 @@ import socket
 import ssl
 import sys
 import time
+from collections import deque
 from typing import Callable, Generator, Iterator, NamedTuple, TypeVar
 
 Result = TypeVar("Result")
@@ -56,6 +57,10 @@ AFTER_START = "?exclude=informer-sync&exclude=etcd"
 PING = "/ping"
 # The renewal timer cannot reach the proxies' sockets. By this file it has them move traffic away, as from a server that is not ready.
 OUT_OF_SERVICE = "/run/quorum-renewal/out-of-service"
+# Has the second of the monotonic clock until which somebody counts as asking for /. Playbooks and services read it, and it outlasts a restart of this program.
+ASKED = "/run/quorum-api-health.asked"
+# Seconds without a request after which nobody asks any more: at least, and at most.
+UNASKED = 15, 180
 BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
@@ -325,11 +330,35 @@ def reply(client: socket.socket, report: Report) -> None:
         client.send(f"HTTP/1.0 {report.status} {' '.join(report.reason.split())}\r\nContent-Length: 0\r\n\r\n".encode("ascii", "replace"), socket.MSG_DONTWAIT)
 
 
+class Requests:
+    """Records for how long the next request for / can be expected. A single request, as from a person, is no health check."""
+
+    def __init__(self, path: str) -> None:
+        """Open the file while this is root. The reports matter more than the record."""
+        self._times: deque[int] = deque(maxlen=8)
+        self._file = -1
+        with contextlib.suppress(OSError):
+            self._file = os.open(path, os.O_WRONLY | os.O_CREAT, 0o644)
+
+    def note(self, now: int) -> None:
+        """Take a request into account."""
+        times, (least, most) = self._times, UNASKED
+        if times and now == times[-1]:
+            return
+        if times and now - times[-1] > most:
+            times.clear()
+        times.append(now)
+        if gaps := [later - earlier for earlier, later in zip(times, list(times)[1:])]:
+            with contextlib.suppress(OSError):
+                os.pwrite(self._file, b"%12d\n" % (now + min(max(least, 3 * max(gaps)), most)), 0)
+
+
 class Health:
     """The checks of this host, and the answers to proxies."""
 
-    def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, ping: Check, timeout: float) -> None:
+    def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, ping: Check, timeout: float, asked: Requests | None = None) -> None:
         self._listener, self._api, self._etcd, self._metrics, self._ping, self._timeout = listener, api, etcd, metrics, ping, timeout
+        self._asked = asked
         self._held: list[socket.socket] = []
         self._knows_etcd = False
         self._last = OK
@@ -401,6 +430,8 @@ class Health:
             except (OSError, IndexError):
                 client.close()
                 continue
+            if path == b"/" and self._asked:
+                self._asked.note(int(time.clock_gettime(time.CLOCK_MONOTONIC)))
             if path != b"/":
                 reply(client, self._report(path))
             elif self._last == OK and len(self._held) < HELD:
@@ -414,6 +445,9 @@ class Health:
         api, ping = self._api.state(), self._ping.state()._replace(idle=self._etcd_process.idle)
         if path == b"/":
             etcd = self._etcd.state()
+            # Without a member on this host, each start of this program would otherwise begin with a fault.
+            if not self._knows_etcd and etcd.answer.refused:
+                etcd = State(Answer(200), 0.0)
             stopped = self._knows_etcd and etcd_has_stopped(api, etcd, ping, self._timeout)
             return WITHOUT_ETCD if stopped else ready(api, etcd, self._timeout)
         if path == b"/usable":
@@ -447,13 +481,17 @@ def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, 
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if certificate_file:
         context.load_cert_chain(certificate_file)
-    listener = listen(address, int(port))
+    listener, asked = listen(address, int(port)), Requests(ASKED)
     nobody = pwd.getpwnam("nobody")
     os.setgroups([])
     os.setgid(nobody.pw_gid)
     os.setuid(nobody.pw_uid)
-    api, etcd = Check((address, int(api_port)), "/readyz", context, AFTER_START), (loopback(address), int(etcd_port))
-    health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), Check(etcd, PING), int(timeout) / 1000)
+    api, member = Check((address, int(api_port)), "/readyz", context, AFTER_START), (loopback(address), int(etcd_port))
+    etcd = Check(member, "/livez")
+    health = Health(listener, api, etcd, Check(member, "/metrics"), Check(member, PING), int(timeout) / 1000, asked)
+    # The first round then waits for answers, and a restart reports no fault.
+    api.ask()
+    etcd.ask()
     for number in itertools.count():
         health.round(with_etcd=number % ETCD_ROUNDS == 0)
         health.pause(int(interval) / 1000)

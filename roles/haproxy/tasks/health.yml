@@ -3,6 +3,8 @@
   quorum.kubeadm.config_files:
     files: "{{ __haproxy_health_files }}"
     restart_units: ["{{ __haproxy_health_unit }}"]
+  # While one restarts, the others keep their API servers in use.
+  throttle: 1
   register: __haproxy_health_configured
 
 - name: Health | Start the health reporter

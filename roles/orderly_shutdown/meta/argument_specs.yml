@@ -12,7 +12,8 @@ argument_specs:
         default: true
       orderly_shutdown_balancer:
         description: >-
-          On a control plane, a load balancer that asks its health reporter, and that it leaves first: its C(host) and C(port), and the
+          On a control plane, a load balancer that asks its health reporter, and that it leaves first: its C(host) and C(port), C(observed) if that is to
+          depend on whether the reporter is asked, and the
           seconds to C(wait) for it. Empty for none.
         type: dict
         default: {}

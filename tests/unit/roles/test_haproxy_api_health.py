@@ -20,6 +20,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.renewer import OUT_OF_SERVICE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import health_requests
 
 from .test_timings import program_of
 
@@ -311,6 +312,36 @@ def test_the_renewal_timer_takes_the_server_out_of_service(server, monkeypatch, 
         assert status_of(health, listener, "/usable") == 200
     for check in checks:
         check.forget()
+
+
+@pytest.mark.parametrize(
+    ("ago", "asked"),
+    [((), False), ((1,), False), ((1, 1), False), ((6, 1), True), ((22, 20), False), ((110, 80), True), ((130, 100), False), ((900, 1), False)],
+)
+def test_requests_at_intervals_count_until_the_next_is_overdue(tmp_path: Path, ago: tuple[int, ...], asked: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "run").mkdir()
+    monkeypatch.setattr(health_requests.time, "clock_gettime", lambda _clock: 1000.0)
+    requests = reporter.Requests(f"{tmp_path}{reporter.ASKED}")
+    for seconds in ago:
+        requests.note(1000 - seconds)
+    # A restart.
+    reporter.Requests(f"{tmp_path}{reporter.ASKED}").note(1000)
+    assert health_requests.is_reporter_asked(tmp_path) is asked
+
+
+def test_a_host_without_an_etcd_member_is_ready_at_once(server: Server) -> None:
+    with reporter.listen("127.0.0.1", 0) as listener, socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        api, of_etcd = reporter.Check(("127.0.0.1", server.server_port), "/readyz"), [reporter.Check(unused.getsockname(), "/") for _check in range(3)]
+        health = reporter.Health(listener, api, *of_etcd, 30)
+        api.ask()
+        of_etcd[0].ask()
+        with socket.create_connection(listener.getsockname(), 5) as client:
+            client.sendall(READY)
+            select.select([listener], [], [], 30)
+            health.round(with_etcd=True)
+            assert client.recv(1024).split()[1] == b"200"
+    api.forget()
 
 
 def test_a_closed_port_is_reported() -> None:

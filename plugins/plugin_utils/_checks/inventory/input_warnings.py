@@ -52,8 +52,8 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
         lambda situation: bool(situation.inputs.statistics_password) or not situation.proxies,
         "statistics_user statistics_certificate statistics_address",
     ),
-    "cluster_endpoint_type: vip or node_local, or cluster_balancer_check: reporter": (
-        lambda situation: bool(situation.proxies) or situation.inputs.balancer_asks_reporters,
+    "cluster_endpoint_type: vip or node_local, or a load balancer with health reporters": (
+        lambda situation: bool(situation.proxies) or situation.inputs.balancer_has_reporters,
         "proxy_check_certificate",
     ),
     "cluster_firewall: nftables, firewalld or ufw": (lambda situation: situation.inputs.firewall != "none", "firewall_ports"),

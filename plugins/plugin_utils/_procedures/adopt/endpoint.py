@@ -187,12 +187,12 @@ def describe(facts: Facts, description: Description) -> None:
     proxies = [host for host in proxies if port in haproxy_places(_section(facts.own_text(host, HAPROXY), "frontend api"))[0]]
     control_planes = description.groups["control_planes"]
     # Only for a load balancer does a health reporter listen at all addresses.
-    asks_reporters = bool(re.search(r"/api-health (0\.0\.0\.0|::) ", facts.first_own_text(control_planes, HEALTH_REPORTER) or ""))
+    for_balancer = bool(re.search(r"/api-health (0\.0\.0\.0|::) ", facts.first_own_text(control_planes, HEALTH_REPORTER) or ""))
     if proxies:
         kind = "vip" if routers else "node_local"
     elif any(_own_line(host, facts) in _addresses(host, facts) for host in control_planes):
         kind = "load_balancer"
-    elif not asks_reporters and facts.first_own_text(control_planes, HEALTH_REPORTER) and not any(facts.text(host, HAPROXY) for host in facts.files):
+    elif not for_balancer and facts.first_own_text(control_planes, HEALTH_REPORTER) and not any(facts.text(host, HAPROXY) for host in facts.files):
         raise RefusedAdoption(Problem(stored, "is served by proxies on hosts of their own, which no node knows", "name every proxy after -i too"))
     else:
         kind = "external"
@@ -202,8 +202,6 @@ def describe(facts: Facts, description: Description) -> None:
         _keepalived(facts, description, routers)
     if kind == "load_balancer":
         description.set(endpoint_address=_balancer_address(name, facts, description))
-    if asks_reporters and not proxies:
-        description.set(balancer_check="reporter")
     if proxies:
         _haproxy(facts, description, proxies)
     else:

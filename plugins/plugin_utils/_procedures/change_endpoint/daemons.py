@@ -88,7 +88,7 @@ class Daemons:
     def _served_the_old(self, one: Running) -> bool:
         is_proxy, daemon = one.host in self.situation.proxies, one.daemon
         if one.name == REPORTER:
-            return not (self.situation.proxies or self.situation.inputs.balancer_asks_reporters)
+            return not (self.situation.proxies or self.situation.inputs.balancer_has_reporters)
         if one.name == KEEPALIVED:
             moves_only_old = set() < set(daemon["addresses"]) <= self.endpoints.addresses and not daemon["further"]
             return self.vip is None and (daemon["own"] or moves_only_old)

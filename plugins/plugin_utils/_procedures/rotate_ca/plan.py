@@ -55,7 +55,7 @@ def planned(situation: Situation) -> dict[str, Any]:
             "missed": {host: _missed(host, situation) for host in hosts} if step.kind == CATCH_UP else {},
             "hosts": hosts,
             "serving_old": behind(step, SERVE, situation),
-            "proxied": proxied if CLUSTER in step.names and (situation.proxies or situation.inputs.balancer_asks_reporters) else [],
+            "proxied": proxied if CLUSTER in step.names and (situation.proxies or situation.inputs.balancer_has_reporters) else [],
             "other_nodes": [host.name for host in situation.nodes if not host.in_run or (step.kind == CATCH_UP and host.host not in hosts)],
             "restarts_pods": situation.said(RESTART_PODS),
             "refuses_dependents": step.kind == DISTRUST and not situation.said(IGNORE_DEPENDENTS) and not (rotation and state.is_irreversible(rotation, found)),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import asks_reporters, what_to_change
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KEPT_PROGRAMS, has_existing_programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, control_plane_version
@@ -52,13 +53,13 @@ def notes(situation: Situation) -> dict[str, str]:
 
 def warn_of_balancer(situation: Situation) -> list[str]:
     """An API server cannot fail /readyz before its etcd member restarts, or before a new kubelet stops it."""
-    undrained = situation.endpoint_type.balanced and not situation.inputs.balancer_asks_reporters and len(situation.control_planes) > 1
+    undrained = situation.endpoint_type.balanced and not asks_reporters(situation) and len(situation.control_planes) > 1
     upgraded = situation.upgrade["nodes"] if situation.upgrade else {}
     if not undrained or not any(host.host in upgraded for host in situation.control_planes):
         return []
     return [
         "Requests to the API can fail, because the load balancer notices only afterwards that a control plane restarts. "
-        "cluster_balancer_check: reporter takes it out first; see docs/install/load-balancer.md."
+        f"To take it out first, {what_to_change(situation)}."
     ]
 
 

@@ -12,13 +12,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import FOLLOWED, IGNORED, NEEDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import CHANGE_CHECK, REPORTER_CHECK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import BALANCER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, _listed, _several
 
 # Seconds within which a check of /readyz has to be noticed: an API server that stops serves for five more by default.
 IN_TIME = 4
-REPORTER_CHECK = f"HTTP to port {API_HEALTH} with the path /"
-USE_REPORTER = f"write cluster_balancer_check: reporter, and change the check to {REPORTER_CHECK}"
 
 
 class Evidence(NamedTuple):
@@ -51,6 +50,11 @@ class Evidence(NamedTuple):
         addresses = dict.fromkeys(address for probe in self.probes.values() for address in probe["addresses"])
         ends = _listed(f"[{address}]:{self.port}" if ":" in address else f"{address}:{self.port}" for address in addresses)
         return f"{self.name} ({ends or self.port})"
+
+    @property
+    def kinds(self) -> set[str]:
+        """How others than our probes have connected to the listeners."""
+        return {other["kind"] for traffic in self.traffic.values() for other in traffic["others"]}
 
     def total(self, kind: str) -> int:
         """So many connections of the hosts' last rounds ended this way."""
@@ -125,23 +129,28 @@ def judge(evidence: Evidence) -> Verdict:
 
 def _noticing(evidence: Evidence) -> Check | None:
     """How soon the health check takes a control plane out, and what that costs; None if no host could see it."""
-    name, asks_reporter = "The load balancer's health check", evidence.check == "reporter"
-    kinds = {other["kind"] for traffic in evidence.traffic.values() for other in traffic["others"]}
+    name, kinds, is_offered = "The load balancer's health check", evidence.kinds, evidence.check == "auto"
+    asks_reporter = evidence.check == "reporter" or "reporter" in kinds
+    use_reporter = CHANGE_CHECK if is_offered else f"leave out cluster_balancer_check, keep port {API_HEALTH} free, and {CHANGE_CHECK}"
     outcome, seconds = evidence.noticed.get("outcome"), round(evidence.noticed.get("seconds", 0))
     if asks_reporter and "reporter" not in kinds:
         return Check(name, True, f"has not asked the health reporter, so maintenance would be refused: use {REPORTER_CHECK}, and allow that port", True)
     if not asks_reporter and kinds and "https" not in kinds:
-        return Check(name, True, f"notices only a closed port, so maintenance loses requests: {USE_REPORTER}", True)
+        return Check(name, True, f"notices only a closed port, so maintenance loses requests: {use_reporter}", True)
     if outcome == IGNORED:
         return Check(name, True, f"has not taken a failing backend out within {seconds} s: check its settings, or raise cluster_balancer_wait", True)
     if outcome == NEEDED:
         return Check(name, True, "left no backend in service when one failed: check its settings", True)
+    too_late = f"fails only when a control plane has begun to stop, so an upgrade loses requests: {use_reporter}"
+    is_late = is_offered and bool(kinds) and not asks_reporter
     if outcome != FOLLOWED:
-        return None
+        return Check(name, True, too_late, True) if is_late else None
     cost = f"notices a failure after about {seconds} s; for so long, one new connection in {len(evidence.backends)} fails after the loss of a control plane"
     problems = [f"cluster_node_loss_budget, if you set it, assumes {BALANCER} s at most"] if seconds > BALANCER else []
     if not asks_reporter and seconds > IN_TIME:
-        problems.append(f"maintenance loses requests too, unless shutdown-delay-duration is longer: {USE_REPORTER}")
+        problems.append(f"maintenance loses requests too, unless shutdown-delay-duration is longer: {use_reporter}")
+    elif is_late:
+        problems.append(too_late)
     return Check(name, True, "; ".join([cost, *problems]), bool(problems))
 
 
@@ -246,8 +255,9 @@ def _advice(evidence: Evidence, missing: Sequence[Backed], strangers: Sequence[s
     names = _listed(one.name for one in checked)
     plain = _listed(one.name for one in checked if any("plain HTTP" in check for check in one.checks or []))
 
-    asks_reporter = evidence.check == "reporter"
-    right = REPORTER_CHECK if asks_reporter else "TCP, or HTTPS with the path /readyz"
+    asks_reporter = evidence.check == "reporter" or "reporter" in evidence.kinds
+    may_ask = evidence.check == "auto" and not asks_reporter
+    right = REPORTER_CHECK if asks_reporter else f"{REPORTER_CHECK}, or else TCP" if may_ask else "TCP, or HTTPS with the path /readyz"
     listener = group = health = security = ""
     if strangers:
         listener = f"port {port} leads to something other than port {backend_port} of the backends"
@@ -259,7 +269,7 @@ def _advice(evidence: Evidence, missing: Sequence[Backed], strangers: Sequence[s
     if unchecked:
         group = f"no health check arrived at {unchecked}: not in the target group, or in it with a port other than {backend_port}"
         security = f"allow the load balancer to port {backend_port} of {unchecked}, "
-        security += f"and its health checks to port {API_HEALTH}" if asks_reporter else "for health checks as well"
+        security += f"and its health checks to port {API_HEALTH}" if asks_reporter or may_ask else "for health checks as well"
     if plain:
         health = f"it uses plain HTTP for {plain}, which API servers answer with 400: use {right}"
     elif checked and (answered or losing) and not strangers:
@@ -269,6 +279,8 @@ def _advice(evidence: Evidence, missing: Sequence[Backed], strangers: Sequence[s
             f"see `systemctl status quorum-api-health` on {_listed(one.name for one in missing)}. If it does not run, site starts it with "
             "-e cluster_balancer_test=warn. An interrupted procedure keeps a control plane out of service until you repeat it"
         )
+    elif may_ask and missing and not evidence.listening:
+        health = f"if it asks port {API_HEALTH}, see `systemctl status quorum-api-health` on {_listed(one.name for one in missing)}"
     if losing:
         security = f"connections time out: allow the hosts to port {port} of the load balancer"
         security += f", and the load balancer to port {backend_port} of the backends" if not checked else ""

@@ -193,3 +193,14 @@ def test_a_control_plane_first_leaves_its_load_balancer_unless_it_is_the_last_or
     monkeypatch.setattr(program.kubelet_server, "another_ready", lambda *_: substitute)
     monkeypatch.setattr(program.balancer, "leave", lambda _root, balancer, *_: host.note(balancer[:3]))
     assert host.run("stop")[0] == (0, ("lb", 443, 180) if waits else "label=true")
+
+
+@pytest.mark.parametrize("asked", [False, True])
+def test_a_load_balancer_that_is_not_seen_to_ask_is_not_waited_for(host, monkeypatch, asked):
+    host.write(program.API_SERVER_MANIFEST, "    - --advertise-address=192.0.2.11\n    - --secure-port=6443\n")
+    host.write("run/quorum-api-health.asked", "999999999999\n" if asked else "0\n")
+    monkeypatch.setenv("QUORUM_BALANCER", "lb 443 180 observed")
+    monkeypatch.setattr(program, "local_kubectl", MagicMock())
+    monkeypatch.setattr(program.kubelet_server, "another_ready", lambda *_: "cp2")
+    monkeypatch.setattr(program.balancer, "leave", lambda *_: host.note("left"))
+    assert host.run("stop")[0] == (0, "left" if asked else "label=true")

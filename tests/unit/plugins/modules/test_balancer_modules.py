@@ -21,6 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import throwaway_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_listener
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Outcome, greeting
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import Result
+from ansible_collections.quorum.kubeadm.plugins.modules import balancer_watch
 from ansible_collections.quorum.kubeadm.plugins.modules import balancer_listener as listener_module
 from ansible_collections.quorum.kubeadm.plugins.modules import balancer_probe
 
@@ -257,6 +259,21 @@ def test_a_port_that_is_taken(run_module: RunModule, files: balancer_listener.Fi
 
 def test_the_key_is_not_told(run_module: RunModule, files: balancer_listener.Files, port: int) -> None:
     assert "PRIVATE KEY" not in json.dumps(listen(run_module, port))
+
+
+@pytest.mark.parametrize(("outcome", "observed", "fails"), [("ignored", True, False), ("ignored", False, True), ("needed", True, True)])
+def test_only_a_declared_check_must_be_followed(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, outcome: str, observed: bool, fails: bool) -> None:
+    monkeypatch.setattr(balancer_watch, "watch", lambda *_arguments: Result(outcome, 180))
+    result = run_module("balancer_watch", state="left", name="cp1", address="127.0.0.1", host="127.0.0.1", observed=observed)
+    assert (bool(result.get("failed")), bool(result.get("warnings"))) == (fails, not fails)
+
+
+def test_a_plain_tcp_check_is_not_waited_for(run_module: RunModule, files: balancer_listener.Files, port: int) -> None:
+    listen(run_module, port)
+    for _check in range(2):
+        socket.create_connection(("127.0.0.1", port), 30).close()
+    limit = Deadline(20)
+    assert not run_module("balancer_listener", state="unhealthy", wait=35)["checked"] and limit.left
 
 
 def test_the_listener_answers_as_a_reporter_until_it_is_told_to_fail(run_module: RunModule, files: balancer_listener.Files, port: int) -> None:

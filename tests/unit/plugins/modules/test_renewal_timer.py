@@ -267,6 +267,14 @@ def test_it_leaves_a_load_balancer_and_sees_it_return(host, monkeypatch):
     assert (host.tick(), host.steps) == (11, [VISIT[0], "left, drained", *VISIT[1:], "used, drained"])
 
 
+def test_it_does_not_wait_for_a_load_balancer_that_is_not_seen_to_ask(host, monkeypatch):
+    settings = json.loads((host.root / status.SETTINGS).read_text())
+    host.write(status.SETTINGS, json.dumps({**settings, "balancer": {"host": "lb", "port": 443, "wait": 9, "observed": True}}))
+    monkeypatch.setattr(renewer.balancer, "report_of", lambda _address: 500)
+    monkeypatch.setattr(renewer.balancer, "watch", None)
+    assert (host.tick(), host.steps) == (11, VISIT)
+
+
 def test_the_mark_of_a_playbook_stays(host):
     host.write(renewer.OUT_OF_SERVICE, "maintenance")
     renewer.release(host.root, "success")

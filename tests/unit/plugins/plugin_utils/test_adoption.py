@@ -314,7 +314,7 @@ def test_a_reporter_at_all_addresses_is_for_a_load_balancer(facts):
     facts.cluster["endpoint"] = "api.example.org:6443"
     put(facts, "cp1", paths.HEALTH_REPORTER, configured("haproxy", "api-health.service.j2", haproxy_health_address="0.0.0.0", haproxy_health_port=1))
     inputs = drafted(facts).shared
-    assert (inputs["endpoint_type"], inputs["balancer_check"]) == ("external", "reporter")
+    assert (inputs["endpoint_type"], inputs.get("balancer_check")) == ("external", None)
 
 
 def test_node_local(facts):

@@ -19,7 +19,48 @@ def rebooting(inputs=REPORTER, reporting=CONTROL_PLANES, **differs):
     return plan(**{"procedure": "reboot", "found": found, "cluster": cluster(), "inputs": inputs, **differs})
 
 
-def test_by_default_nothing_is_added():
+def found_with(listener=LISTENER, asked=(), **differs):
+    return {
+        host: {**node, "listening": [listener] if listener and host in CONTROL_PLANES else [], "own_proxies": [], "reporter_asked": host in asked, **differs}
+        for host, node in living().items()
+    }
+
+
+def protection(made):
+    return [(one["is_on"], one["text"]) for one in made["protections"] if one["name"] == "load balancer check"]
+
+
+@pytest.mark.parametrize(
+    ("inputs", "found", "leaves"),
+    [
+        (BALANCED, found_with(), False),
+        (BALANCED, found_with(asked=("cp1",)), True),
+        (BALANCED, found_with(asked=CONTROL_PLANES, own_proxies=["haproxy.service"]), False),
+        ({**BALANCED, "cluster_balancer_check": "readyz"}, found_with(asked=CONTROL_PLANES), False),
+    ],
+)
+def test_a_control_plane_leaves_a_load_balancer_that_is_seen_to_ask(inputs, found, leaves):
+    made = rebooting(inputs, found=found)
+    assert made["visits"]["cp2"].get("balancer", {}).get("observed", False) is leaves
+    assert [is_on for is_on, _text in protection(made)] == [leaves]
+
+
+@pytest.mark.parametrize("existing", [False, True])
+def test_site_installs_reporters_for_a_check_that_may_come_later(existing):
+    made = plan(inputs=BALANCED, **({"found": found_with(None), "cluster": cluster()} if existing else {}))
+    assert (made["reporters"], made["endpoint"]["balancer"]["observed"], made["balancer"]["test"]) == (list(CONTROL_PLANES), True, "fail")
+    assert [(is_on, "site" in text) for is_on, text in protection(made)] == [(False, False)] * existing
+    assert "16445" not in str(made["places"])
+
+
+@pytest.mark.parametrize("process", ["nginx", "haproxy", None])
+def test_an_occupied_port_turns_the_default_off(process):
+    made = plan(inputs=BALANCED, found=found_with({**LISTENER, "process": process}), cluster=cluster())
+    assert (made["reporters"], made["inputs"]["balancer_check"]) == ([], "readyz")
+    assert [(is_on, "cp1, cp2 and cp3" in text) for is_on, text in protection(made)] == [(False, True)]
+
+
+def test_until_site_has_installed_reporters_nothing_is_added():
     made = rebooting(BALANCED, reporting=())
     assert (made["reporters"], "balancer" in made["endpoint"], "balancer" in made["visits"]["cp1"]) == ([], False, False)
     assert "16445" not in str(made["firewall"])

@@ -2330,7 +2330,7 @@ def test_a_strict_budget_does_not_matter_where_nobody_is_drained_or_a_run_goes_o
     assert upgrade(operated, words={"upgrade_despite_budgets": "yes"})["todo"] == list(SIX)
 
 
-@pytest.mark.parametrize(("endpoint", "expected"), [("vip", list(CONTROL_PLANES)), ("node_local", list(CONTROL_PLANES)), ("external", [])])
-def test_every_control_plane_behind_haproxy_reports_its_health(endpoint: str, expected: list[str]) -> None:
+@pytest.mark.parametrize("endpoint", ["vip", "node_local", "external"])
+def test_every_control_plane_behind_an_endpoint_reports_its_health(endpoint: str) -> None:
     address = {} if endpoint == "vip" else {"cluster_endpoint_address": ""}
-    assert plan(inputs={"cluster_endpoint_type": endpoint, **address})["reporters"] == expected
+    assert plan(inputs={"cluster_endpoint_type": endpoint, **address})["reporters"] == list(CONTROL_PLANES)
