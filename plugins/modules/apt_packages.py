@@ -46,6 +46,11 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  or_newest:
+    description: Whether V(present) takes the newest version, with a warning, if no repository has the one that is named.
+    type: bool
+    default: false
+    version_added: 0.25.0
   fetch_lists:
     description: Whether V(updated) fetches the package lists first, and fails if any repository does. Check mode fetches none.
     type: bool
@@ -90,20 +95,33 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packa
 ROOT = Path("/")
 
 
-def available(module: AnsibleModule, apt: Apt, packages: list[str]) -> list[str]:
-    """Return the packages that a repository has, and warn of the others."""
+def lacking(module: AnsibleModule, apt: Apt, packages: list[str], effect: str) -> list[str]:
+    """Return the packages that no repository has, and warn of them."""
     problem = apt.fetch_lists() if apt.unavailable(packages) and not module.check_mode else ""
     unavailable = apt.unavailable(packages)
     if unavailable:
         cause = f". `apt-get update` failed: {problem}" if problem else ""
-        module.warn(f"{socket.gethostname()}: not installed, because no repository has it: {', '.join(unavailable)}{cause}")
+        module.warn(f"{socket.gethostname()}: {effect}, because no repository has it: {', '.join(unavailable)}{cause}")
+    return unavailable
+
+
+def available(module: AnsibleModule, apt: Apt, packages: list[str]) -> list[str]:
+    """Return the packages that a repository has, and warn of the others."""
+    unavailable = lacking(module, apt, packages, "not installed")
     return [package for package in packages if package not in unavailable]
+
+
+def offered(module: AnsibleModule, apt: Apt, packages: list[str]) -> list[str]:
+    """Return the packages, without the versions that no repository has."""
+    unavailable = lacking(module, apt, packages, "the newest version is taken in place of this one")
+    return apt.missing([package.partition("=")[0] if package in unavailable else package for package in packages])
 
 
 def install(module: AnsibleModule, apt: Apt) -> list[str]:
     """Install what is missing, and return it."""
     packages = (apt.outdated if module.params["state"] == "latest" else apt.missing)(module.params["packages"])
     packages = available(module, apt, packages) if module.params["optional"] else packages
+    packages = offered(module, apt, packages) if packages and module.params["or_newest"] else packages
     problem = apt.install(packages, module.params["download_only"]) if packages and not module.check_mode else ""
     if problem:
         module.warn(f"{socket.gethostname()}: `apt-get update` failed, so the existing package lists were used: {problem}")
@@ -146,6 +164,7 @@ def main() -> None:
             "hold": {"type": "bool", "default": False},
             "download_only": {"type": "bool", "default": False},
             "optional": {"type": "bool", "default": False},
+            "or_newest": {"type": "bool", "default": False},
             "fetch_lists": {"type": "bool", "default": True},
             "patience": {"type": "float", "default": 600},
         },

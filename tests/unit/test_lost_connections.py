@@ -102,7 +102,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "encryption": {"readable": dict.fromkeys(nodes, {}), "written": {}, "described": {}, "unused": ["/etc/key"]},
         "kubeadm": dict.fromkeys(["cluster_configuration", "kubelet_configuration", "kube_proxy_configuration"], {}),
         "kubelet_certificates": {"requested": True},
-        "containerd": {"source": "repository", "version": "", "systemd_cgroup": True},
+        "containerd": {"source": "repository", "version": "", "preferred_version": "", "systemd_cgroup": True},
         "http_proxy": {"direct": [], "exceptions": []},
         "left_behind": {"hosts": [], "nodes": [], "notice": ""},
         "lease": {"run": "this", "left": False},

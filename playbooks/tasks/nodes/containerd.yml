@@ -8,6 +8,7 @@
   vars:
     containerd_source: "{{ plan.containerd.source }}"
     containerd_version: "{{ plan.inputs.containerd_version }}"
+    containerd_preferred_version: "{{ plan.containerd.preferred_version }}"
     containerd_keep: "{{ node.keeps_containerd }}"
     containerd_defer_restart: "{{ defer_restart | default(false) }}"
     containerd_config: "{{ node.inputs.containerd_config }}"

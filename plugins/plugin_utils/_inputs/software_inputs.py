@@ -89,7 +89,7 @@ class SoftwareInputs:
     )
     containerd_version: str = option(
         "",
-        "Exact version of containerd to install and hold. Not set: the newest version available at the first installation.",
+        "Exact version of containerd to install and hold. Not set: a new cluster gets the newest version, and a node that joins gets that of the others.",
         check=_containerd_version,
         spelling=without_v,
         example="2.3.7",

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.f
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import protections, with_defaults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.containerd import preferred_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.kept import as_the_proxies_have_it
@@ -351,6 +352,7 @@ def _plan(request: Request) -> Plan:
         containerd=ContainerRuntime(
             source=situation.containerd_source,
             version=situation.containerd_version or "",
+            preferred_version=preferred_version(situation),
             systemd_cgroup=inputs.cgroup_driver == "systemd",
         ),
         http_proxy=http_proxy.planned(situation),

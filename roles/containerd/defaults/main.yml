@@ -4,6 +4,7 @@ containerd_source: repository
 
 # The exact version to install and hold, such as 2.3.7. Empty: what the source has; a package that is installed then stays as it is.
 containerd_version: ""
+containerd_preferred_version: ""
 
 # true: containerd that is installed stays as it is, and its configuration alone is written.
 containerd_keep: false

@@ -19,6 +19,11 @@ argument_specs:
           - With a bundle it only selects the format of the configuration, which differs for containerd 1.
         type: str
         default: ""
+      containerd_preferred_version:
+        description: Without O(containerd_version), the version for a first installation from V(repository). If that lacks it, the newest is taken.
+        type: str
+        default: ""
+        version_added: 0.25.0
       containerd_keep:
         description:
           - Whether to keep an installed containerd, from any source, and write only its configuration.

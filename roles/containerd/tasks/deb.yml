@@ -21,6 +21,7 @@
     - name: Deb | Install containerd
       quorum.kubeadm.apt_packages:
         packages: ["{{ __containerd_deb }}"]
+        or_newest: "{{ __containerd_preferred | length > 0 }}"
         download_only: "{{ __containerd_downloads }}"
       when: not __containerd_stays
       register: __containerd_installed

@@ -29,9 +29,24 @@
   when: not __containerd_stays
   register: __containerd_waited
 
+- name: Rpm | List the versions of containerd
+  ansible.builtin.dnf:
+    list: "{{ __containerd_offered }}"
+    disable_excludes: all
+    update_cache: true
+  register: __containerd_listed
+  when:
+    - __containerd_preferred | length > 0
+    - not (ansible_check_mode and __containerd_repository is changed)
+
+- name: Rpm | Say that the preferred version is not offered
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} gets the newest containerd, because its repository does not have {{ __containerd_preferred }}."
+  when: __containerd_listed.results is defined and not __containerd_is_listed
+
 - name: Rpm | Install containerd
   ansible.builtin.dnf:
-    name: "{{ __containerd_offered }}{{ (containerd_version | length > 0) | ternary('-' ~ containerd_version, '') }}"
+    name: "{{ __containerd_offered }}{{ (__containerd_rpm_version | length > 0) | ternary('-' ~ __containerd_rpm_version, '') }}"
     disable_excludes: all
     allow_downgrade: true
     update_cache: true

@@ -4,7 +4,9 @@ __containerd_defers: "{{ containerd_defer_restart and __containerd_keeps }}"
 # A package that is installed stays, unless another exact version is wanted: Docker may run on it, and one of another name would take its place.
 __containerd_is_wanted: "{{ __containerd_present | length > 0 and containerd_version in ['', __containerd_present] }}"
 __containerd_stays: "{{ __containerd_keeps or (containerd_source != 'bundle' and __containerd_is_wanted) }}"
-__containerd_version: "{{ __containerd_present if __containerd_stays else containerd_version }}"
+__containerd_preferred: "{{ containerd_preferred_version if containerd_source == 'repository' and not (containerd_version or __containerd_present) else '' }}"
+__containerd_asked: "{{ containerd_version or __containerd_preferred }}"
+__containerd_version: "{{ __containerd_present if __containerd_stays else __containerd_asked }}"
 # containerd 2 reads both; 1.x, which a distribution may have, only version 2.
 __containerd_usual_version: "{{ 2 if containerd_source == 'distribution' or __containerd_version is match('1\\.') else 3 }}"
 # Of the template, which is the same for versions after 3.
@@ -53,7 +55,9 @@ __containerd_node: "{{ containerd_node | default(__containerd_found.node, true) 
 __containerd_offered: "{{ (containerd_source == 'repository') | ternary('containerd.io', 'containerd') }}"
 __containerd_package: "{{ __containerd_node.containerd.package if __containerd_stays else __containerd_offered }}"
 # Docker's version goes on with a hyphen, a distribution's may with a tilde or a plus sign.
-__containerd_deb: "{{ __containerd_package }}{{ (containerd_version | length > 0) | ternary('=' ~ containerd_version ~ '[-~+]*', '') }}"
+__containerd_deb: "{{ __containerd_package }}{{ (__containerd_asked | length > 0) | ternary('=' ~ __containerd_asked ~ '[-~+]*', '') }}"
+__containerd_is_listed: "{{ __containerd_preferred in __containerd_listed.results | default([]) | map(attribute='version') }}"
+__containerd_rpm_version: "{{ __containerd_preferred if __containerd_is_listed else containerd_version }}"
 # Every system of the EL family finds its packages under CentOS' name.
 __containerd_distribution: "{{ (__containerd_node.system.packages == 'deb') | ternary(__containerd_node.system.id, 'centos') }}"
 __containerd_url: "{{ containerd_repository_url }}/{{ __containerd_distribution }}"

@@ -113,6 +113,14 @@ def test_only_a_package_that_no_repository_has_is_optional(run_module, root):
     assert run_module("apt_packages", packages=["kubeadm"], **wanted)["failed"]
 
 
+@pytest.mark.parametrize(("preferred", "version"), [("2.3.7", "2.3.7~ds1-1"), ("2.3.6", "2.3.70-1")])
+def test_the_newest_version_stands_in_for_one_that_is_not_offered(run_module, root, preferred, version):
+    wanted = {"packages": [f"containerd={preferred}[-~+]*"], "or_newest": True}
+    done = run_module("apt_packages", **wanted)
+    assert installed() == [f"containerd {version} install"] and bool(done.get("warnings")) == (preferred == "2.3.6")
+    assert not run_module("apt_packages", **wanted)["changed"]
+
+
 def test_the_update_of_a_held_daemon_is_seen_without_the_repository(run_module, root):
     def pending():
         return daemons.pending_updates(["containerd", "haproxy", "kubelet"], run, Path("/"))
