@@ -358,9 +358,8 @@ class Health:
 
     def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, ping: Check, timeout: float, asked: Requests | None = None) -> None:
         self._listener, self._api, self._etcd, self._metrics, self._ping, self._timeout = listener, api, etcd, metrics, ping, timeout
-        self._asked = asked
         self._held: list[socket.socket] = []
-        self._knows_etcd = False
+        self._asked, self._knows_etcd = asked, False
         self._last = OK
         self._api_process, self._etcd_process, self._leaderless = Process("kube-apiserver"), Process("etcd"), Leaderless()
         self._failing_since: dict[str, float] = {}

@@ -223,7 +223,8 @@ def test_from_vip_to_node_local_and_back():
 
 
 def test_before_a_load_balancer_our_daemons_stop_and_the_owners_stay():
-    assert stopped(ours().plan(BALANCED), "retired")["cp1"] == ["keepalived", "haproxy", "quorum-api-health"]
+    assert stopped(ours().plan(BALANCED), "retired")["cp1"] == ["keepalived", "haproxy"]
+    assert stopped(ours().plan({**BALANCED, "cluster_balancer_check": "readyz"}), "retired")["cp1"] == ["keepalived", "haproxy", "quorum-api-health"]
     made = guided().plan(BALANCED)
     assert stopped(made, "retired") == {} and any("keepalived and HAProxy left running" in line for line in made["closing"])
 
