@@ -86,6 +86,25 @@
         - "'restore' not in plan.words"
       run_once: true
 
+    - name: Take the first snapshot of etcd
+      # systemd_service has no time limit. A snapshot that needs longer goes on.
+      ansible.builtin.command:
+        argv: [timeout, "120", systemctl, start, quorum-etcd-snapshots.service]
+      vars:
+        __site_node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
+      # A reset keeps the snapshots of the former cluster.
+      when:
+        - plan.inputs.snapshot_schedule | length > 0 and __site_node.runs_etcd and not ansible_check_mode
+        - __site_node.step != 'none' or plan.restore is not none or not (found.node.snapshots.scheduled and found.node.snapshots.last)
+      register: __site_snapshot
+      changed_when: __site_snapshot.rc == 0
+      failed_when: false
+
+    - name: Report a missing first snapshot
+      ansible.builtin.debug:
+        msg: "Warning: {{ inventory_hostname }} has no snapshot of etcd yet. See `journalctl -u quorum-etcd-snapshots` there."
+      when: __site_snapshot.rc | default(0) != 0
+
     - name: Detect drift in kubeadm's files
       ansible.builtin.include_tasks: tasks/drift/files.yml
       when: inventory_hostname not in __site_scope.hosts.unchanged

@@ -31,11 +31,21 @@
             host: "{{ source }}"
             ca_hash: "{{ hostvars[source].found.node.ca_hash }}"
             directory: "{{ plan.inputs.snapshot_directory }}"
-            keep: "{{ plan.inputs.snapshot_keep }}"
-            encrypt: "{{ plan.words.snapshot_encrypt | default(true) }}"
+            keep: "{{ plan.inputs.snapshot_keep or 7 }}"
+            encrypt: "{{ plan.encrypts_archive }}"
       always:
         - name: Remove the snapshot from the control plane
           ansible.builtin.file:
             path: "{{ snapshot.path }}"
             state: absent
           when: snapshot.path is defined
+
+    - name: Record the archive on the control planes, for verify
+      ansible.builtin.copy:
+        dest: /var/lib/quorum.kubeadm/archived.json
+        content: "{{ {'taken': snapshot.taken} | to_json }}"
+        mode: "0644"
+      when: snapshot.taken is defined and found.node.api_ready | default(false) and not ansible_check_mode
+      # The archive is good all the same.
+      failed_when: false
+      ignore_unreachable: true

@@ -6,11 +6,18 @@
   delegate_to: "{{ plan.primary }}"
   register: __visit_offered
 
+- name: Ask a dedicated etcd host that stays which snapshots it has
+  quorum.kubeadm.node_leftovers:
+    step: offer
+  delegate_to: "{{ plan.etcd_hosts | first | default(plan.primary) }}"
+  when: plan.etcd_hosts | length > 0 and inventory_hostname in plan.order.etcd | default([])
+  register: __visit_covered
+
 - name: Pack the machine's snapshots, audit log and backups
   quorum.kubeadm.node_leftovers:
     step: pack
     name: "{{ inventory_hostname }}"
-    offer: "{{ __visit_offered.offer }}"
+    offer: "{{ __visit_offered.offer | combine({'snapshots': (__visit_covered.offer | default(__visit_offered.offer)).snapshots}) }}"
     audit_log: "{{ leaving.audit_log | default(omit) }}"
   register: __visit_packed
 

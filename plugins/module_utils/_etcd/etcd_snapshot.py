@@ -196,16 +196,19 @@ def verify(path: Path) -> Written:
     return Written(length - HASH, digest.hexdigest())
 
 
-def fetch(endpoint: str, path: Path, context: ssl.SSLContext, timeout: float = 60.0, copies: int = 1) -> Written:
+def fetch(
+    endpoint: str, path: Path, context: ssl.SSLContext, timeout: float = 60.0, copies: int = 1, room: Callable[[Path, int, int], None] | None = None
+) -> Written:
     """Fetch a snapshot of a member into a file, mode 0600, that is there only when it is whole.
 
     context: trusts etcd's CA, and has a certificate for its clients. timeout: seconds that etcd may be silent. copies: how many the caller will have of the
-    database beside this file, itself included. Raises SnapshotError when etcd does not answer, or not with a snapshot, and where there is no room for it.
+    database beside this file, itself included. room: takes the place of require_room. Raises SnapshotError when etcd does not answer, or not with a snapshot,
+    and where there is no room for it.
     """
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     with atomic.writing(path, temporary=atomic.PARTIAL) as target:
         try:
-            write(_parts(endpoint, context, timeout, lambda size: require_room(path.parent, size, copies)), target)
+            write(_parts(endpoint, context, timeout, lambda size: (room or require_room)(path.parent, size, copies)), target)
         except EtcdError as error:
             raise SnapshotError(str(error)) from None
         except grpc_call.FAILURES as error:

@@ -10,17 +10,22 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import epoch_seconds
 
 TIMER, SERVICE = "quorum-etcd-snapshots.timer", "quorum-etcd-snapshots.service"
 DIRECTORY = "var/lib/quorum.kubeadm/snapshots"
+# The playbook `snapshot` writes it.
+ARCHIVED = "var/lib/quorum.kubeadm/archived.json"
 
 
 class _OfSchedules(TypedDict, total=False):
     due: str | None
-    """When the one after the last is to be taken."""
+    """When the one after the last is to be taken. Only a host with the timer has this key."""
+    archived: str
+    """When the last archive was taken that `snapshot` has written on a controller."""
 
 
 class ScheduledSnapshots(_OfSchedules):
@@ -33,20 +38,26 @@ class ScheduledSnapshots(_OfSchedules):
     """Whether the last attempt gave none."""
 
 
+def has_timer(found: ScheduledSnapshots) -> bool:
+    """Also one that is stopped."""
+    return found["scheduled"] or "due" in found
+
+
 def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
     """Tell whether there is a schedule, and what came of it."""
     times = [path.stat().st_mtime for path in (root / DIRECTORY).glob("timer-*.db")]
     last = f"{datetime.fromtimestamp(max(times), timezone.utc):%Y-%m-%dT%H:%M:%SZ}" if times else None
+    found = ScheduledSnapshots(scheduled=False, last=last, failed=False)
+    if archived := (step_records.load(root / ARCHIVED) or {}).get("taken"):
+        found["archived"] = str(archived)
     if not (root / "etc/systemd/system" / TIMER).exists():
-        return ScheduledSnapshots(scheduled=False, last=last, failed=False)
+        return found
     shown = unit_properties(runner(["systemctl", "show", "--property=Id,ActiveState,Result", TIMER, SERVICE]).stdout)
     units = {unit.get("Id"): unit for unit in shown}
-    return ScheduledSnapshots(
-        scheduled=units.get(TIMER, {}).get("ActiveState") == "active",
-        last=last,
-        failed=units.get(SERVICE, {}).get("Result", "success") != "success",
-        due=next_due(root / "etc/systemd/system" / TIMER, last, runner),
-    )
+    found["scheduled"] = units.get(TIMER, {}).get("ActiveState") == "active"
+    found["failed"] = units.get(SERVICE, {}).get("Result", "success") != "success"
+    found["due"] = next_due(root / "etc/systemd/system" / TIMER, last, runner)
+    return found
 
 
 def next_due(timer: Path, last: str | None, runner: Runner) -> str | None:

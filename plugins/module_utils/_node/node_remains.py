@@ -87,6 +87,7 @@ STORED = {
         Stored("run/quorum.kubeadm.repair run/quorum.kubeadm.repaired", "lock and pending restarts of a repair"),
         Stored("run/quorum-kubeadm run/quorum-renewal", "the proxy's state, the mark that keeps an API server out of HAProxy"),
         Stored(f"{STORE}/metrics/etcd_snapshots.prom var/lib/systemd/timers/stamp-quorum-*", "when the timers last ran"),
+        Stored(f"{STORE}/archived.json", "when `snapshot` last wrote an archive"),
         Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
         Stored(" ".join((*FORWARDER_SETTINGS, "run/quorum-forwarder")), "the configuration, packet rules and state of the forwarded ports"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
@@ -135,7 +136,7 @@ STORED = {
     ),
     # From a machine that leaves a living cluster, the secret rows below /var go too: see leftovers/search.py.
     "owner": (
-        Stored(f"{STORE}/snapshots", "snapshots of etcd", "`timer-*`: `cluster_snapshot_keep`; [those of upgrades](#snapshots-of-upgrades)", secret=True),
+        Stored(f"{STORE}/snapshots", "snapshots of etcd", "`timer-*`: 10% of the disk by default; [those of upgrades](#snapshots-of-upgrades)", secret=True),
         Stored(KEPT, "what a restore replaced", "**grows** by etcd's data and `/etc/kubernetes` with each restore", secret=True),
         Stored(f"{STORE}/removed-static-pods", "your static pods, what they mount, your files of the kubelet", "**grows** with each reset", secret=True),
         Stored(f"{STORE}/backups", "[replaced files](../configuration/manual-changes.md)", "**grows** by a small file for each content", secret=True),

@@ -6,13 +6,22 @@
 from __future__ import annotations
 
 import contextlib
+import shutil
 from pathlib import Path
 from typing import Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.thinning import one_a_day
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, NoRoomError, SnapshotError, require_room, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import ENCRYPTED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
+
+# Snapshots that are thinned out: the newest ones, and then one a day.
+RECENT, DAYS = 12, 7
+# Shares of the file system. They take up to MOST. Where less than FREE would stay free they give way, but not below LEAST, which would help nobody.
+MOST, LEAST, FREE = 0.1, 0.01, 0.2
+# The free shares below which a kubelet evicts pods: its defaults for imagefs and nodefs, and the usual choice for large disks.
+PRESSURE = (0.15, 0.1, 0.05)
 
 
 def require_usable(new: Path) -> None:
@@ -45,3 +54,26 @@ def replaced(new: Path, prefix: str, keep: int, others: Iterable[Path] = ()) -> 
     earlier = [path for path in found if path.suffix == ".db" and path != new and path.stat().st_mtime <= new.stat().st_mtime and _cluster(path) in ours]
     parts = [path for path in found if path.suffix != ".db"]
     return list(dict.fromkeys([*earlier[max(keep - 1, 0) :], *parts, *(path for path in others if _cluster(path) in ours)]))
+
+
+def thinned(new: Path, prefix: str) -> list[Path]:
+    """Return what `replaced` would, but for the recent ones and one of each day, as far as the disk has room. The hours give way before the days."""
+    others = replaced(new, prefix, 1)
+    own = [new, *(path for path in others if path.suffix == ".db")]
+    sizes, disk = {path: path.stat().st_size for path in own}, shutil.disk_usage(new.parent)
+    left = min(MOST * disk.total, max(LEAST * disk.total, sum(sizes.values()) + disk.free - FREE * disk.total)) - sizes[new]
+    kept = {new}
+    for path in (*one_a_day(reversed(own), lambda path: path.name.removeprefix(prefix).partition("T")[0], DAYS), *own[:RECENT]):
+        if path not in kept and sizes[path] <= left:
+            kept.add(path)
+            left -= sizes[path]
+    return [path for path in others if path not in kept]
+
+
+def require_room_for_pods(directory: Path, size: int, copies: int) -> None:
+    """Raise NoRoomError also where a snapshot would take the disk past a threshold of the kubelet. One that is passed already does not apply to this disk."""
+    require_room(directory, size, copies)
+    disk = shutil.disk_usage(directory)
+    share = next((one for one in PRESSURE if disk.free > one * disk.total), PRESSURE[-1])
+    if disk.free - copies * size < share * disk.total:
+        raise NoRoomError(f"{directory} would have less than {share:.0%} free with a database of {size >> 20} MiB, and pods may be evicted: make room there")

@@ -30,9 +30,16 @@ STANDALONE_KUBELET = "etc/systemd/system/kubelet.service.d/30-quorum-kubeadm-etc
 API_SERVER_CLIENT = f"{PKI}/apiserver-etcd-client"
 # The API server's flags, by the fields of etcd.external that kubeadm makes them from.
 FILE_FLAGS = {"caFile": "etcd-cafile", "certFile": "etcd-certfile", "keyFile": "etcd-keyfile"}
+# etcd 3.5 takes only the second, 3.7 only the first.
+DEFRAGMENT_FLAGS = ("bootstrap-defrag-threshold-megabytes", "experimental-bootstrap-defrag-threshold-megabytes")
 
 
-class EtcdFacts(TypedDict):
+class _OfSomeMembers(TypedDict, total=False):
+    defragmentation: dict[str, str]
+    """Those of DEFRAGMENT_FLAGS that the member's manifest has."""
+
+
+class EtcdFacts(_OfSomeMembers):
     """What a host has of etcd."""
 
     ca_hash: str | None
@@ -112,14 +119,18 @@ def read_ca_hash(root: Path) -> str | None:
 
 def read_etcd_facts(root: Path) -> EtcdFacts:
     """Read the host below `root`."""
-    manifest = text_of(root / ETCD_MANIFEST) if is_dedicated(root) else ""
-    return EtcdFacts(
+    member = text_of(root / ETCD_MANIFEST)
+    manifest = member if is_dedicated(root) else ""
+    found = EtcdFacts(
         ca_hash=read_ca_hash(root),
         has_ca_key=located(root, ETCD_CA_KEY).exists(),
         dedicated=is_dedicated(root),
         name=flag(manifest, "name"),
         address=urlsplit(flag(manifest, "initial-advertise-peer-urls") or "").hostname,
     )
+    if flags := {name: value for name in DEFRAGMENT_FLAGS if name in member and (value := flag(member, name))}:
+        found["defragmentation"] = flags
+    return found
 
 
 def read_external(root: Path) -> dict[str, Any] | None:

@@ -13,6 +13,8 @@ import re
 from datetime import datetime, timezone
 from typing import Collection, Iterable, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.thinning import one_a_day
+
 SUFFIX = ".tar.age"
 TIME = "%Y%m%dT%H%M%SZ"
 
@@ -46,11 +48,12 @@ def archives(files: Iterable[str]) -> list[ArchiveName]:
     return sorted(found)
 
 
-def surplus(earlier: Iterable[ArchiveName], uploaded: ArchiveName, keep: int, former: Collection[str] = ()) -> list[ArchiveName]:
+def surplus(earlier: Iterable[ArchiveName], uploaded: ArchiveName, keep: int, former: Collection[str] = (), days: int = 0) -> list[ArchiveName]:
     """Return what is deleted after an upload; nothing if `keep` is 0. Archives with a later time, as after a wrong clock, stay and do not count.
 
-    former: the hashes of the CAs that the cluster had before.
+    former: the hashes of the CAs that the cluster had before. days: for how many the first archive of each stays besides.
     """
     ours = {uploaded._replace(ca=ca) for ca in (uploaded.ca, *map(short_hash, former))}
     older = sorted((one for one in earlier if one._replace(taken=uploaded.taken) in ours and one < uploaded), reverse=True)
-    return older[keep - 1 :] if keep else []
+    daily = one_a_day([*reversed(older), uploaded], lambda one: one.taken.date(), days)
+    return [one for one in older[keep - 1 :] if one not in daily] if keep else []

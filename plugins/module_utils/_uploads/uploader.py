@@ -123,6 +123,7 @@ def store(
     write: Callable[[], archive.Description],
     former: Collection[str] = (),
     since: str = "",
+    days: int = 0,
 ) -> tuple[ArchiveName, str]:
     """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted.
 
@@ -138,7 +139,7 @@ def store(
     destination.put(file, str(name))
     logging.info("uploaded %s, %.1f MiB", name, file.stat().st_size / 2**20)
     try:
-        for old in surplus((one for one in earlier if one.taken.strftime(archive.TIME) >= since), name, keep, former):
+        for old in surplus((one for one in earlier if one.taken.strftime(archive.TIME) >= since), name, keep, former, days):
             destination.delete(str(old))
             logging.info("deleted %s", old)
     except OSError as error:
@@ -171,7 +172,7 @@ def upload(settings: Mapping[str, Any], root: Path, since: str = "") -> dict[str
     former = shared_keys.history(shared_keys.read(root))["certificates"]
     with etcd_lock.turn(context, url, LOCK, etcd_lock.PATIENCE + TRANSFER):
         write = partial(_write_archive, file, settings["recipients"], own.ca_hash, root)
-        name, problem = store(destination, ids, began, settings["keep"], file, write, former, since)
+        name, problem = store(destination, ids, began, settings["keep"], file, write, former, since, settings.get("days", 0))
     return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
 
 

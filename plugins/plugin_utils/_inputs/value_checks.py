@@ -10,6 +10,7 @@ import math
 import os
 import re
 from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
@@ -350,9 +351,14 @@ def _preflight_errors(value: list[str]) -> Iterator[Fault]:
         yield "combines all with other checks, which kubeadm refuses", "write [all] alone"
 
 
+def _or_off(value: Any) -> Any:
+    """No schedule, as people write it. YAML reads off as false."""
+    return "" if value is False or (isinstance(value, str) and value.lower() == "off") else value
+
+
 def _calendar(value: str) -> Iterator[Fault]:
     """Whether it can be one of systemd's calendar expressions; systemd itself has the last word (systemd.time(7))."""
-    if not _CALENDAR.fullmatch(value):
+    if value and not _CALENDAR.fullmatch(value):
         yield (
             f"{value!r} is not a systemd calendar expression",
             'write daily, or an expression such as "*-*-* 00/6:00:00" for every six hours; see `systemd-analyze calendar`',

@@ -275,6 +275,7 @@ class Plan(TypedDict):
     restore: PlannedRestore | None
     change_endpoint: dict[str, Any] | None
     encryption: PlannedEncryption
+    encrypts_archive: NotRequired[bool]
     protections: list[Protection]
     warnings: list[str]
     summary: list[str]

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents, token_issuers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, defragmentation, etcd_documents, token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
 
@@ -47,7 +47,7 @@ def cluster_configuration(situation: Situation) -> Document:
 def with_local_etcd(situation: Situation) -> Document:
     """The ClusterConfiguration with the settings of etcd's members, wherever they run."""
     inputs = situation.inputs
-    etcd = _arguments(election_timeout=inputs.etcd_election_timeout)
+    etcd = _arguments(election_timeout=inputs.etcd_election_timeout, bootstrap_defrag_threshold_megabytes=defragmentation.threshold(situation))
     # Our HAProxy relies on an API server that stops gracefully.
     graceful = not inputs.kubeadm_defaults or bool(situation.proxies)
     flags = _arguments(

@@ -2,6 +2,8 @@
 
 usage: etcd-snapshots DIRECTORY KEEP METRICS_FILE
 
+With a KEEP of 0, they are thinned out and reach back a week.
+
 All control planes start at the same time, by the same timer. etcd's own lock lets one after the other work, so at any moment at most one member has to
 read all of its database beside its work. Without a majority etcd gives no lock; then it serves nobody, and its data may be the last.
 """
@@ -13,18 +15,20 @@ import time
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_usable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, NoRoomError, SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError
 
-# kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
-# (cmd/kubeadm/app/phases/etcd/local.go).
+# kubeadm lets etcd listen on the loopback address of its IP family, too (cmd/kubeadm/app/phases/etcd/local.go).
 ENDPOINT = "https://127.0.0.1:2379"
 IPV6_ENDPOINT = "https://[::1]:2379"
 MANIFEST = Path("/etc/kubernetes/manifests/etcd.yaml")
-PKI = Path("/etc/kubernetes/pki/etcd")
+UNFINISHED_RESTORE = Path("/var/lib/quorum.kubeadm/unfinished-restore.json")
+# Seconds for which the member may be away, as after a boot and during a playbook's visit, and between two attempts.
+PATIENCE, PAUSE = 600, 20
 # The names of the files begin so; those of procedures have other names, and are kept apart.
 PREFIX = "timer-"
 
@@ -54,18 +58,37 @@ def write(path: Path, text: str) -> None:
     atomic.write(path, text, 0o644)
 
 
-def main(directory: Path, keep: int, metrics_file: Path) -> None:
-    """Take one snapshot."""
-    context = client_context(PKI / "ca.crt", PKI / "healthcheck-client.crt", PKI / "healthcheck-client.key")
-    endpoint = endpoint_of(MANIFEST.read_text(encoding="utf-8"))
+def take(directory: Path) -> tuple[Path, float, float, int]:
+    """Return the file, when it was begun and complete, and the size. Each attempt reads the certificates, which a playbook may have replaced."""
+    context, endpoint = client(), endpoint_of(MANIFEST.read_text(encoding="utf-8"))
     with turn(context, endpoint):
         began = time.time()
         path = directory / f"{PREFIX}{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(began))}.db"
-        size = fetch(endpoint, path, context).size
-        now = time.time()
+        size = fetch(endpoint, path, context, room=require_room_for_pods).size
+        return path, began, time.time(), size
+
+
+def prune(newest: Path, keep: int) -> bool:
+    """Return whether any was deleted. A restore that has to be repeated still needs its snapshot."""
+    old = [] if UNFINISHED_RESTORE.exists() else replaced(newest, PREFIX, keep) if keep else thinned(newest, PREFIX)
+    for path in old:
+        path.unlink()
+    return bool(old)
+
+
+def main(directory: Path, keep: int, metrics_file: Path) -> None:
+    """Take one snapshot."""
+
+    def may_pass(error: Exception) -> bool:
+        if isinstance(error, NoRoomError):
+            # Something else has filled the disk since the last one.
+            there = [path for path in surplus(directory, PREFIX, 0, TIME) if path.suffix == ".db"]
+            return bool(there) and prune(there[0], keep)
+        return isinstance(error, (SnapshotError, EtcdError, OSError))
+
+    path, began, now, size = retrying(lambda: take(directory), may_pass, Deadline(PATIENCE), PAUSE)
     require_usable(path)
-    for old in replaced(path, PREFIX, keep):
-        old.unlink()
+    prune(path, keep)
     write(metrics_file, metrics(now, now - began, size, len(list(directory.glob(f"{PREFIX}{TIME}.db")))))
     print(f"{path}: {size / 2**20:.1f} MiB in {now - began:.1f} s")
 

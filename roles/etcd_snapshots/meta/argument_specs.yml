@@ -13,7 +13,7 @@ argument_specs:
         type: str
         default: ""
       etcd_snapshots_keep:
-        description: The number of snapshots to keep.
+        description: The number of snapshots to keep. With 0, the newest twelve and one a day for a week, in at most a tenth of the file system.
         type: int
         default: 7
       etcd_snapshots_directory:

@@ -1,11 +1,4 @@
 ---
-- name: Schedule | Validate the calendar expression
-  # No module does.
-  ansible.builtin.command:
-    argv: [systemd-analyze, calendar, "{{ etcd_snapshots_schedule }}"]
-  changed_when: false
-  check_mode: false
-
 - name: Schedule | Install the snapshot script and its systemd units
   quorum.kubeadm.config_files:
     files: "{{ query('quorum.kubeadm.host_program', role_path ~ '/files/etcd_snapshots.py', __etcd_snapshots_programs) + __etcd_snapshots_files }}"

@@ -24,6 +24,10 @@ argument_specs:
         description: The number of archives to keep at the destination. With 0, none is deleted.
         type: int
         default: 30
+      snapshot_uploads_days:
+        description: For how many days the first archive of each day is kept besides.
+        type: int
+        default: 0
       snapshot_uploads_s3:
         description: How the bucket is reached, with keys such as endpoint, region, access_key_id and secret_access_key.
         type: dict

@@ -9,6 +9,7 @@ __snapshot_uploads_settings:
   destination: "{{ snapshot_uploads_destination }}"
   recipients: "{{ snapshot_uploads_recipients }}"
   keep: "{{ snapshot_uploads_keep | int }}"
+  days: "{{ snapshot_uploads_days | int }}"
   s3: "{{ snapshot_uploads_s3 | combine({'env_auth': snapshot_uploads_s3.env_auth | default(false, true) | bool}) }}"
   proxy: "{{ snapshot_uploads_proxy }}"
 __snapshot_uploads_files:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import importlib.util
+import os
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -103,3 +104,27 @@ def test_what_is_known_of_them_on_a_host(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("loopback", "own"), [("127.0.0.1", "192.0.2.11"), ("[::1]", "[2001:db8::11]")])
 def test_etcd_is_asked_on_the_loopback_address_of_its_family(loopback: str, own: str) -> None:
     assert program.endpoint_of(f"    - --listen-client-urls=https://{loopback}:2379,https://{own}:2379\n") == f"https://{loopback}:2379"
+
+
+@pytest.mark.parametrize(
+    ("error", "restoring", "left"),
+    [(program.SnapshotError("refused"), False, [3]), (program.NoRoomError("full"), False, [3]), (program.EtcdError("cut"), True, [1, 2, 3])],
+    ids=["etcd restarts", "old ones make room", "a restore is unfinished"],
+)
+def test_a_second_attempt(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error: Exception, restoring: bool, left: list[int]) -> None:
+    paths = {day: tmp_path / f"timer-2026110{day}T000000Z.db" for day in (1, 2, 3)}
+    errors = [error]
+
+    def take(_directory: Path) -> tuple[Path, float, float, int]:
+        for day in (1, 2) if errors else (3,):
+            paths[day].touch()
+            os.utime(paths[day], (day, day))
+        if errors:
+            raise errors.pop()
+        assert paths[2].exists()
+        return paths[3], 0, 1, 0
+
+    for name, value in {"take": take, "require_usable": mock.Mock(), "PAUSE": 0, "UNFINISHED_RESTORE": tmp_path / ("" if restoring else "none")}.items():
+        monkeypatch.setattr(program, name, value)
+    program.main(tmp_path, 1, tmp_path / "metrics")
+    assert [day for day, path in paths.items() if path.exists()] == left

@@ -16,7 +16,7 @@ def check_uploads(situation: Situation) -> Iterator[Problem]:
     """The other inputs may stay without a destination: a restore needs cluster_snapshot_s3 alone."""
     inputs = situation.inputs
     needed = {
-        "snapshot_schedule": "write when to upload, such as hourly",
+        "snapshot_schedule": "leave it out, or write when to upload, such as hourly",
         "snapshot_recipients": "run `age-keygen -o backup.key`, keep that file outside the cluster, and write the public key that it prints",
         **({"snapshot_s3": "write access_key_id, secret_access_key, and the endpoint or the region"} if inputs.snapshot_destination.startswith(S3) else {}),
     }

@@ -39,7 +39,7 @@ def check_certificates_dir(situation: Situation) -> Iterator[Problem]:
         yield Problem("cluster_kubeadm_config", "has certificatesDir, which is only for an existing cluster", f"leave it out, certificates are in /{PKI}")
         return
     # The services behind these inputs read the usual directory.
-    services = [name for name in ("snapshot_schedule", "kubelet_serving_certificates") if getattr(inputs, name)]
+    services = [name for name in ("kubelet_serving_certificates",) if getattr(inputs, name)]
     unlinked = [host.host for host in situation.control_planes if host.found and (host.state == "clean" or host.found.get("certificates_dir") == directory)]
     for name in services if unlinked else ():
         yield Problem(f"cluster_{name}", f"needs the certificates in /{PKI} on {listed(unlinked)}", f"make that a link to {directory} there")

@@ -99,18 +99,16 @@ def _snapshots(facts: Facts, description: Description) -> None:
     schedule = re.search(r"(?m)^OnCalendar=(.+)$", facts.first_own_text(control_planes, SNAPSHOT_TIMER))
     keep = re.search(r"etcd_snapshots\.py \S+ (\d+)", facts.first_own_text(control_planes, SNAPSHOT_SERVICE))
     if schedule and keep:
-        description.set(snapshot_schedule=schedule[1], snapshot_keep=int(keep[1]))
+        description.set(snapshot_schedule=schedule[1], snapshot_keep=int(keep[1]) or None)
 
 
 def _uploads(facts: Facts, description: Description) -> None:
     text = next(filter(None, (facts.text(host, UPLOAD_SETTINGS) for host in description.groups["control_planes"])), "")
-    if text and not description.get("snapshot_schedule"):
-        description.note("unmanaged", "uploads", "site removes the timer that uploads archives, unless you set cluster_snapshot_destination again")
-    elif text:
+    if text:
         uploads = json.loads(text)
         description.set(
             snapshot_destination=uploads["destination"],
-            snapshot_destination_keep=uploads["keep"],
+            snapshot_destination_keep=None if uploads.get("days") else uploads["keep"],
             snapshot_recipients=uploads["recipients"],
             snapshot_s3={key: value for key, value in uploads["s3"].items() if value},
         )

@@ -11,18 +11,29 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import warn_of_restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
+def encrypts(situation: Situation) -> bool:
+    """Without a password, only the default directory takes a plain archive unasked: it is private. Encrypted ones there show that one is missing."""
+    request = situation.request
+    if "snapshot_encrypt" in request.words:
+        return request.words["snapshot_encrypt"] not in NO
+    if request.vault or request.is_set("cluster_snapshot_directory"):
+        return True
+    return any(one and one["encrypted"] for one in map(description_of, Path(situation.inputs.snapshot_directory).glob("*.tar")))
+
+
 def check_archiving(situation: Situation) -> Iterator[Problem]:
     if not situation.inputs.snapshot_directory and "cluster_snapshot_directory" not in situation.refused_inputs:
-        yield Problem("cluster_snapshot_directory", "is not set", "write a directory on the controller, such as /srv/snapshots")
+        yield Problem("cluster_snapshot_directory", "is empty", "leave it out, or write a directory on the controller, such as /srv/snapshots")
     directory = Path(situation.inputs.snapshot_directory or "/")
     wrong = f"{directory} is not a directory" if directory.is_file() else kubeconfig.unwritable(directory)
     if wrong and situation.inputs.snapshot_directory:
         yield Problem("cluster_snapshot_directory", wrong, "write another directory on the controller")
-    if not situation.request.vault and situation.request.words.get("snapshot_encrypt") not in NO:
+    if not situation.request.vault and encrypts(situation):
         yield Problem(
             "this run",
             "has no vault password, by which the archive is encrypted: it has the cluster's keys and all its Secrets",

@@ -18,6 +18,7 @@ SNAPSHOT = Procedure(
     words=("snapshot_encrypt",),
     switches=("snapshot_encrypt",),
     checks=(check_words, checks.check_archiving),
+    planned=lambda situation: {"encrypts_archive": checks.encrypts(situation)},
     warnings=checks.warnings,
     needs_stacked_etcd=lambda _situation, _visited: "snapshot reads the member on a control plane",
 )

@@ -9,10 +9,12 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import has_timer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import BACKUPS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE, is_off
 
 TAKE_NOW = "run `systemctl start quorum-etcd-snapshots` there"
 # The share of its quota that a database may take.
@@ -107,6 +109,8 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     if not evidence.plan["inputs"]["snapshot_schedule"]:
         return
     found = {host: evidence.found[host]["snapshots"] for host in _member_hosts(evidence) if host in evidence.found}
+    if is_off(evidence, BACKUPS) and not (found := {host: told for host, told in found.items() if has_timer(told)}):
+        return
     problems = [f"the timer is not running on {host}: {RUN_SITE}" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
     late = {host: due for host, told in found.items() if (due := told.get("due")) and evidence.now - datetime.fromisoformat(due) > OVERDUE}

@@ -11,12 +11,18 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import OFF_SITE, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _together
 
 # As in the alert QuorumSnapshotTooOld.
 OVERDUE = timedelta(hours=1)
 # Those that the role renewal_timer stores on the hosts.
 RENEWAL_FIELDS = ("certificateValidityPeriod", "encryptionAlgorithm")
+
+
+def is_off(evidence: Evidence, protection: str) -> bool:
+    """Then the warning about protections says what is missing, and no other line repeats it."""
+    return any(one["name"] == protection and not one["is_on"] for one in evidence.plan.get("protections", ()))
 
 
 def _storage(found: Mapping[str, Mapping[str, Any]], newest: str) -> list[str]:
@@ -38,6 +44,8 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
         problems.append(f"the archive that was due at {due} is missing")
     _taken, newest = max(((one["last"], one["url"]) for one in found.values() if one["last"]), default=("", ""))
     problems += _storage(found, newest.rpartition("/")[2])
+    if found and not (newest or problems) and is_off(evidence, OFF_SITE):
+        return
     state = f"the newest is {newest}" if newest else "none has been uploaded yet"
     failed = [host for host, one in found.items() if one["problem"]]
     advice = f"{state}; to upload now, run `systemctl start quorum-snapshot-uploads` on {_listed(failed) if failed else 'a control plane'}"
@@ -51,6 +59,8 @@ def _renewal(evidence: Evidence) -> Iterator[Check]:
     if not plan["inputs"].get("renewal_schedule"):
         return
     found = {host: one["renewal"] for host, one in evidence.found.items() if host in plan["nodes"] or host in plan["etcd_hosts"]}
+    if is_off(evidence, RENEWAL) and not (found := {host: one for host, one in found.items() if one["installed"]}):
+        return
     problems = _together((host, one["problem"]) for host, one in found.items() if one["problem"])
     advice = ["see `journalctl -u quorum-renewal` there"] if problems else []
     wanted = plan["kubeadm"]["cluster_configuration"]

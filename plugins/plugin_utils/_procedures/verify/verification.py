@@ -98,7 +98,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             "etcd's snapshots are taken on schedule",
             fails="a timer does not run, or a snapshot failed or is overdue",
             warns="a host has none yet",
-            only_if="`cluster_snapshot_schedule` is set",
+            only_if="a host has the timer, or `cluster_snapshot_schedule` names a schedule",
         ),
     ],
     _uploads: [
@@ -242,7 +242,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             "Certificates are renewed on schedule",
             fails="a timer does not run, or its last attempt failed",
             warns="a timer has another lifetime or algorithm than the inventory",
-            only_if="`cluster_renewal_schedule` is set",
+            only_if="a host has the timer, or `cluster_renewal_schedule` names a schedule",
         ),
     ],
     _certificates: [

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 import gzip
 import os
+import shutil
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_usable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError, SnapshotError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents, snapshot_retention
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
 
 from .test_restored_node import FIXTURES, SNAPSHOT
 
@@ -53,3 +55,46 @@ def test_what_a_restore_would_refuse_is_no_snapshot(tmp_path: Path, content: byt
     with pytest.raises(SnapshotError, match="older snapshots are kept"):
         require_usable(taken(tmp_path, 1, content))
     assert list(tmp_path.iterdir()) == []
+
+
+def after_hours(directory: Path, monkeypatch: pytest.MonkeyPatch, hours: range, total: int, others: int = 0) -> list[int]:
+    """The hours whose snapshots are left on a disk for `total` of them, of which other files take `others`."""
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(total=total, free=total - others - len(list(directory.iterdir()))))
+    for hour in hours:
+        new = directory / f"timer-202611{1 + hour // 24:02}T{hour % 24:02}0000Z.db"
+        new.write_bytes(b"1")
+        os.utime(new, (hour, hour))
+        for old in thinned(new, "timer-"):
+            old.unlink()
+    return sorted(int(path.stat().st_mtime) for path in directory.iterdir())
+
+
+@pytest.mark.parametrize(
+    ("total", "others", "left"),
+    [
+        (1000, 0, [*range(48, 217, 24), *range(228, 240)]),
+        (100, 0, [*range(48, 217, 24), 238, 239]),
+        (100, 77, [192, 216, 239]),
+        (100, 83, [239]),
+        (5, 0, [239]),
+        (10000, 8300, [*range(48, 217, 24), *range(228, 240)]),
+    ],
+    ids=["room", "a tenth", "a fifth stays free", "full", "the newest stays", "a hundredth frees nothing"],
+)
+def test_a_week_within_a_share_of_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, total: int, others: int, left: list[int]) -> None:
+    assert after_hours(tmp_path, monkeypatch, range(240), total, others) == left
+
+
+def test_a_rare_schedule_keeps_its_snapshots(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert after_hours(tmp_path, monkeypatch, range(0, 700, 168), 1000) == [0, 168, 336, 504, 672]
+
+
+@pytest.mark.parametrize(("free", "fits"), [(170, True), (155, False), (130, True), (105, False), (55, False), (40, False)])
+def test_no_snapshot_causes_disk_pressure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, fits: bool) -> None:
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(total=1000, free=free))
+    monkeypatch.setattr(snapshot_retention, "require_room", lambda *_arguments: None)
+    if fits:
+        require_room_for_pods(tmp_path, 10, 1)
+    else:
+        with pytest.raises(NoRoomError):
+            require_room_for_pods(tmp_path, 10, 1)
