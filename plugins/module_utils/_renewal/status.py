@@ -12,7 +12,6 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.timing import renewable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_KEY, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import RENEWAL_SETTINGS
 
 TIMER = "quorum-renewal.timer"
@@ -30,7 +29,6 @@ class Renewal(TypedDict):
     """Why the timer cannot be relied on."""
     configuration: dict[str, str]
     """The fields of the ClusterConfiguration with which it renews."""
-    has_ca_key: bool
 
 
 def read(root: Path) -> dict[str, Any]:
@@ -64,9 +62,7 @@ def _problem(runner: Runner, root: Path) -> str:
 
 
 def read_renewal(runner: Runner, root: Path) -> Renewal:
-    signs = located(root, CA_KEY).exists()
     if not (root / SETTINGS).parent.is_dir():
         has_timer = (root / "etc/systemd/system" / TIMER).exists()
-        return Renewal(installed=has_timer, problem="the timer is not set up: run quorum.kubeadm.site", configuration={}, has_ca_key=signs)
-    configuration = (step_records.load(root / SETTINGS) or {}).get("configuration", {})
-    return Renewal(installed=True, problem=_problem(runner, root), configuration=configuration, has_ca_key=signs)
+        return Renewal(installed=has_timer, problem="the timer is not set up: run quorum.kubeadm.site", configuration={})
+    return Renewal(installed=True, problem=_problem(runner, root), configuration=(step_records.load(root / SETTINGS) or {}).get("configuration", {}))

@@ -35,8 +35,8 @@ def _has_foreign_etcd(situation: Situation) -> bool:
 
 def _has_external_ca(situation: Situation) -> bool:
     """One control plane that has lost the CA's key is damage, and no reason to remove the timers."""
-    renewals = [host.found.get("renewal") for host in situation.control_planes if host.found and host.state == "control_plane"]
-    return bool(renewals) and not any(one.get("has_ca_key", True) if one else True for one in renewals)
+    keys = [host.found.get("has_ca_key", True) for host in situation.control_planes if host.found and host.state == "control_plane"]
+    return bool(keys) and not any(keys)
 
 
 def _archive_directory(situation: Situation) -> str:

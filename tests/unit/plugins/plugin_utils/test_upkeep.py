@@ -69,7 +69,7 @@ def test_someone_elses_etcd_gets_neither_snapshots_nor_the_flag() -> None:
 def test_renewal_needs_the_key_of_the_ca(keyless: tuple[str, ...], schedule: str) -> None:
     there = existing()
     for host in CONTROL_PLANES:
-        there["found"][host]["renewal"] = {"installed": False, "has_ca_key": host not in keyless}
+        there["found"][host]["has_ca_key"] = host not in keyless
     assert plan(**there)["inputs"]["renewal_schedule"] == schedule
 
 
