@@ -84,7 +84,7 @@ class ActionModule(HostAction):
             node["clock_ahead"] = [node["clock"] - time.time(), node["clock"] - began]
         if procedure in PROCEDURES and "volumes" in PROCEDURES[procedure].aspects:
             result["volumes"] = True
-        if needs_pod_demands(inputs, procedure, node or {}):
+        if needs_pod_demands(inputs, procedure):
             result["demands"] = True
         if has_cloud(inputs):
             result["cloud"] = True

@@ -11,7 +11,7 @@ from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import PLAYBOOK, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import PLAYBOOK, protection_lines, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
 
@@ -37,6 +37,9 @@ class ActionModule(ControllerAction):
         differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
         done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
+        # Only `site` passes its corrections. What a restore has brought back is for `verify` to tell.
+        if arguments["corrections"] is not None and not check_mode and "restore" not in plan["words"]:
+            done += protection_lines(plan, in_full=bool(plan["initialise"] or corrected))
         print_lines(done, constants.COLOR_OK)
         print_lines(differing, constants.COLOR_WARN)
         return {"changed": False, "summary": [*done, *differing], "corrections": corrected}

@@ -268,6 +268,7 @@ cluster:
       description:
         - C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.
         - C(pings) has the ping timeouts of kube-proxy and calico-node.
+        - With O(pod_demands), C(dns_obstacles) says why a cluster without DNS on every node should not get it by default.
       type: dict
       version_added: 0.21.0
     certificates_uploaded:
@@ -290,7 +291,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api, evictions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api, evictions, node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use, port_claims
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
@@ -378,6 +379,9 @@ def main() -> None:
         if module.params["pod_demands"]:
             patient = local_kubectl(Deadline(PODS_TIMEOUT))
             answer["cluster"]["pod_demands"] = pod_demands(all_nodes(patient), patient.pages("/api/v1/pods", ACTIVE, PODS_PAGE))
+            if not answer["cluster"]["dns_and_api"]["dns"]:
+                loads = answer["cluster"]["pod_demands"]["nodes"]
+                answer["cluster"]["dns_and_api"]["dns_obstacles"] = node_dns.against_default(patient, of_pods.result(), loads)
         if module.params["port_claims"]:
             answer["cluster"]["port_claims"] = port_claims.read(local_kubectl(Deadline(PODS_TIMEOUT)), **module.params["port_claims"])
         if module.params["local_volumes"]:

@@ -28,7 +28,7 @@ options:
     type: str
     choices: [endpoint, servers]
   addresses:
-    description: The IP address of the endpoint, or those of the API servers.
+    description: The IP addresses of the endpoint, or those of the API servers.
     type: list
     elements: str
   port:
@@ -114,7 +114,7 @@ def converge(params: Mapping[str, Any], kubectl: Kubectl, check_mode: bool) -> d
     if params["api"] and params["check_policies"]:
         api_service.check_policies(kubectl, live, targets)
     if params["api"] == "endpoint":
-        changed = api_service.point_at(kubectl, live, targets[0], check_mode)
+        changed = api_service.point_at(kubectl, live, targets, check_mode)
     elif params["api"] == "servers":
         changed = api_service.release(kubectl, live, len(targets), check_mode)
     if params["ping_budgets"]:

@@ -13,7 +13,6 @@ from datetime import datetime
 import pytest
 from harness import client, machines
 from harness.commands import AS_ROOT, ROOT, command, report
-from harness.inventory import AVAILABILITY, load
 from harness.waiting import wait_for
 
 BUDGET, EARLY, OWN = 20, 30, "--namespace=evictions"
@@ -22,7 +21,7 @@ CONTAINER = {"name": "main", "image": "registry.k8s.io/e2e-test-images/agnhost:2
 UNREACHABLE, NOT_READY = (f"node.kubernetes.io/{name}" for name in ("unreachable", "not-ready"))
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 
-pytestmark = pytest.mark.needs(load(AVAILABILITY), reusable=True)
+pytestmark = pytest.mark.needs(reusable=True)
 
 
 def tolerating(seconds):

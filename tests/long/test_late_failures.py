@@ -9,10 +9,10 @@ import json
 
 import pytest
 from harness import checks, client
-from harness.inventory import AVAILABILITY, LAB, load
+from harness.inventory import LAB, load
 from harness.machines import NODES, W1, W2
 
-pytestmark = pytest.mark.needs(load(AVAILABILITY), reusable=True)
+pytestmark = pytest.mark.needs(reusable=True)
 
 LABS_KUBELET = load(LAB / "group_vars/all/containers.yml")["cluster_kubelet_config"]
 STATIC = {"cpuManagerPolicy": "static", "systemReserved": {"cpu": "500m"}}

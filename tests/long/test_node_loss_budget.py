@@ -71,7 +71,9 @@ def test_verify_and_adopt_know_the_inputs(cluster, vault, tmp_path):
     checks.assert_healthy(cluster, NODES).says(f"^✓ What a lost node costs: .* within {BUDGET} s, and are evicted 300 s later, or 15 s if")
     cluster.run("adopt", vault, adopt_to=tmp_path / "adopted")
     written = "".join(file.read_text() for file in (tmp_path / "adopted").rglob("*") if file.is_file())
-    assert [name for name in ON.keys() - OFF.keys() if yaml.safe_dump({name: ON[name]}) not in written] == []
+    # The others are defaults.
+    assert [name for name in ON.keys() - OFF.keys() if name in written] == ["cluster_node_loss_budget"]
+    assert f"cluster_node_loss_budget: {BUDGET}\n" in written
     assert [word for word in ("node-monitor", "nodeLease", "nodeStatus", "Reserved", "reconciler", "requests") if word in written] == []
 
 
@@ -79,7 +81,7 @@ def test_verify_and_adopt_know_the_inputs(cluster, vault, tmp_path):
 def test_the_budget_goes_off_and_on(cluster):
     with no_false_alarm():
         try:
-            checks.assert_no_request_lost(cluster.run("reconfigure", cluster_node_loss_budget=None))
+            checks.assert_no_request_lost(cluster.run("reconfigure", cluster_node_loss_budget=0))
             assert_budget(False)
         finally:
             back = cluster.run("reconfigure")

@@ -52,7 +52,7 @@ def test_site_builds_both_and_adopt_finds_them(cluster, tmp_path):
     (tmp_path / "password").write_text("lab")
     cluster.run("adopt", f"--vault-password-file={tmp_path / 'password'}", adopt_to=tmp_path / "adopted")
     written = "".join(path.read_text() for path in (tmp_path / "adopted").rglob("*.yml"))
-    assert [name for name in OFF if f"{name}: true" not in written] == []
+    assert [name for name in OFF if name in written] == []
     assert "endpoint-reconciler-type" not in written
 
 

@@ -100,7 +100,7 @@ def test_a_worker_stays_ready_although_its_api_server_is_slow(cluster, fault):
             report(*(line[:300] for line in lines if re.search("Failed to (update|ensure) lease|heartbeat has timed out", line)))
 
 
-@pytest.mark.needs(node_loss.OFF, node_loss.NODES, reusable=True)
+@pytest.mark.needs(node_loss.KUBERNETES_DEFAULTS, node_loss.NODES, reusable=True)
 def test_with_kubernetes_defaults_and_then_with_all_inputs(cluster, pytestconfig):
     """With the defaults, a round of a worker lasts over six minutes."""
     rounds = pytestconfig.option.rounds or 1

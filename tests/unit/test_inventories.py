@@ -40,7 +40,7 @@ COPIED = ROOT / "inventories"
 NOBODYS = {"onprem": "192.0.2.0/24", "cloud": "198.51.100.0/24"}
 KEY = base64.b64encode(bytes(32)).decode()
 DEFAULTS = {PREFIX + definition.name: definition.metadata["default"] for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
-AVAILABILITY = yaml.safe_load((COPIED / "lab/group_vars/all/availability.yml").read_text(encoding="utf-8"))
+BARE = yaml.safe_load((ROOT / "bench/defaults.yml").read_text(encoding="utf-8"))
 
 # What release 0.1.0 gave to kubeadm for inventories/lab, written down by its own code.
 RELEASED: dict[str, list[dict[str, Any]]] = json.loads((ROOT / "tests/unit/fixtures/kubeadm/lab-0.1.0.json").read_text(encoding="utf-8"))
@@ -104,8 +104,8 @@ def test_on_premises_nothing_more_is_needed() -> None:
     assert plan["warnings"] == []
 
 
-def test_the_benchmarks_undo_each_input_for_a_lost_machine():
-    assert yaml.safe_load((ROOT / "bench/defaults.yml").read_text(encoding="utf-8")) == {name: DEFAULTS[name] for name in AVAILABILITY}
+def test_the_benchmarks_turn_off_what_bare_kubeadm_lacks():
+    assert [one["name"] for one in make_plan(request("onprem", **BARE))["protections"] if one["is_on"]] == ["etcd defragmentation"]
 
 
 def test_a_cloud_needs_nothing_more() -> None:
@@ -151,7 +151,7 @@ def test_the_first_pages_show_the_example_and_use_its_kubeconfig(page: str) -> N
 def test_kubeadm_is_told_what_the_first_release_told_it(monkeypatch: pytest.MonkeyPatch, host: str) -> None:
     monkeypatch.setattr(cluster_bundle, "faults", lambda *_arguments, **_what: [])
     monkeypatch.setattr(cluster_bundle, "containerd_version", lambda _path: None)
-    plan = make_plan(request("lab", **dict.fromkeys(AVAILABILITY)))
+    plan = make_plan(request("lab", **BARE))
     node, kubeadm = plan["nodes"][host], plan["kubeadm"]
     if node["step"] == "init":
         # What has come since: an API server ends its watches when it stops.

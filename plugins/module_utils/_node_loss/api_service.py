@@ -92,11 +92,13 @@ def _require_answer(kubectl: Kubectl, place: str) -> None:
         raise Refused(f"The Service kubernetes stays as it is, because this cluster does not answer at {place}: {error}\n{advice}") from None
 
 
-def point_at(kubectl: Kubectl, live: Objects, endpoint: Target, check_mode: bool) -> bool:
+def point_at(kubectl: Kubectl, live: Objects, places: Sequence[Target], check_mode: bool) -> bool:
     """Return whether anything changed."""
-    differing = [wanted for which, wanted in known.api_objects(*endpoint).items() if targets(live.get(which, {})) != targets(wanted)]
-    if not check_mode and targets(live.get(OWN_SLICE, {})) != [endpoint]:
-        _require_answer(kubectl, known.host_port(*endpoint))
+    objects = known.api_objects([address for address, _port in places], places[0][1])
+    differing = [wanted for which, wanted in objects.items() if targets(live.get(which, {})) != targets(wanted)]
+    for place in places:
+        if not check_mode and place not in targets(live.get(OWN_SLICE, {})):
+            _require_answer(kubectl, known.host_port(*place))
     if differing:
         apply(kubectl, differing, check_mode)
     return bool(differing)

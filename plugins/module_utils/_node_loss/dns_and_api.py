@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
@@ -68,12 +68,13 @@ def daemon_set(deployment: KubernetesObject) -> KubernetesObject:
     }
 
 
-def api_objects(address: str, port: int) -> Objects:
+def api_objects(addresses: Sequence[str], port: int) -> Objects:
     ports, service = [{"name": "https", "port": port, "protocol": "TCP"}], {"kubernetes.io/service-name": "kubernetes"}
-    listed = {"addressType": "IPv6" if ":" in address else "IPv4", "endpoints": [{"addresses": [address], "conditions": {"ready": True}}], "ports": ports}
+    endpoints = [{"addresses": [address], "conditions": {"ready": True}} for address in addresses]
+    listed = {"addressType": "IPv6" if ":" in addresses[0] else "IPv4", "endpoints": endpoints, "ports": ports}
     # Twice: a reconciler that finds exactly one subset keeps its port, and would list the API servers with the endpoint's. Any other number makes it start
     # afresh (checkEndpointSubsetFormatWithLease in pkg/controlplane/reconcilers/lease.go).
-    subsets = [{"addresses": [{"ip": address}], "ports": ports}] * 2
+    subsets = [{"addresses": [{"ip": address} for address in addresses], "ports": ports}] * 2
     return {
         OWN_SLICE: {**_object(OWN_SLICE, labels={**service, "endpointslice.kubernetes.io/managed-by": MANAGER}), **listed},
         ENDPOINTS: {**_object(ENDPOINTS, labels={"endpointslice.kubernetes.io/skip-mirror": "true"}), "subsets": subsets},

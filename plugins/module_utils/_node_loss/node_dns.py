@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
@@ -14,15 +14,16 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dae
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import pod_requests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import DAEMON_SET, DEPLOYMENT, SERVICE, Objects, annotation
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import NAMED, pod_demands
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import NAMED, Load, pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 TOPOLOGY = ("service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints")
+BUDGETS = "/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets"
 ONLY_THE_DEPLOYMENT = f"add {{key: {NODE_DNS_LABEL}, operator: DoesNotExist}} to the matchExpressions of its selector"
 
 
@@ -46,13 +47,30 @@ def obstacles(live: Objects, budgets: Iterable[KubernetesObject]) -> Iterator[st
             yield f"PodDisruptionBudget kube-system/{budget['metadata']['name']} cannot count a DaemonSet's pods, and would block drains: {ONLY_THE_DEPLOYMENT}"
 
 
-def _full_nodes(kubectl: Kubectl, deployment: KubernetesObject) -> Iterator[str]:
+def _full_nodes(loads: Mapping[str, Load], deployment: KubernetesObject) -> Iterator[str]:
     """The pod is critical, so the scheduler would evict others for it."""
     needed = pod_requests(deployment["spec"]["template"]["spec"])
-    loads = pod_demands(kubectl.pages("/api/v1/nodes"), kubectl.pages("/api/v1/pods", ACTIVE))["nodes"]
     if full := [name for name, load in loads.items() if any(max(free, 0) < needed.get(resource, 0) for resource, free in load["free"].items())]:
         names = ", ".join(full[:NAMED]) + (f" and {len(full) - NAMED} more" if len(full) > NAMED else "")
         yield f"its pod would preempt others on {names}: move pods away, or lower the requests of {DEPLOYMENT}"
+
+
+def against_default(kubectl: Kubectl, live: Objects, loads: Mapping[str, Load]) -> list[str]:
+    """Why a cluster that lacks the DaemonSet should not get it unasked."""
+    if absent := [str(which) for which in (DEPLOYMENT, SERVICE) if which not in live]:
+        return [f"the cluster lacks kubeadm's {' and '.join(absent)}"]
+    pod = live[DEPLOYMENT]["spec"]["template"]["spec"]
+    found = [*obstacles(live, kubectl.pages(BUDGETS)), *_full_nodes(loads, live[DEPLOYMENT])]
+    is_required = "requiredDuringSchedulingIgnoredDuringExecution" in pod.get("affinity", {}).get("nodeAffinity", {})
+    if is_required or set(pod.get("nodeSelector", {})) - {"kubernetes.io/os"}:
+        found.append(f"{DEPLOYMENT} is bound to certain nodes: if all nodes reach your name servers, write cluster_dns_on_every_node: true")
+    if found:
+        return found
+    try:
+        apply(kubectl, [known.daemon_set(live[DEPLOYMENT])], check_mode=True)
+    except KubectlError as error:
+        return [f"the API server does not accept {DAEMON_SET}: {error}"]
+    return []
 
 
 def _distribute(kubectl: Kubectl, value: str | None, former: str | None, check_mode: bool) -> None:
@@ -77,10 +95,10 @@ def wait_for_rollout(kubectl: Kubectl, daemon_set: Reference) -> None:
 def install(kubectl: Kubectl, live: Objects, waits: bool, check_mode: bool) -> bool:
     """Return whether anything changed."""
     if absent := [str(which) for which in (DEPLOYMENT, SERVICE) if which not in live]:
-        raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or remove the input")
+        raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or set the input to false")
     if not annotation(live.get(DAEMON_SET, {}), known.TEMPLATE_HASH):
-        found = [*obstacles(live, kubectl.pages("/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets")), *_full_nodes(kubectl, live[DEPLOYMENT])]
-        if found:
+        loads = pod_demands(kubectl.pages("/api/v1/nodes"), kubectl.pages("/api/v1/pods", ACTIVE))["nodes"]
+        if found := [*obstacles(live, kubectl.pages(BUDGETS)), *_full_nodes(loads, live[DEPLOYMENT])]:
             raise Refused("\n- ".join(["CoreDNS cannot run on every node:", *found]))
     differs = known.dns_state(live) != known.CURRENT
     if differs:

@@ -9,6 +9,7 @@ import shlex
 from collections.abc import Iterable, Sequence
 
 RUN_REPAIR = "run `ansible-playbook quorum.kubeadm.repair`"
+RUN_RECONFIGURE = "run `ansible-playbook quorum.kubeadm.reconfigure`"
 RUN_SITE = "run `ansible-playbook quorum.kubeadm.site`"
 
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import balancer, endpoint_name, upkeep, version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import balancer, endpoint_name, kubelets, node_loss, upkeep, version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -28,6 +28,8 @@ SUBJECTS: tuple[Subject, ...] = (
     Subject(endpoint_name.choose),
     Subject(balancer.choose, balancer.protections),
     Subject(upkeep.choose, upkeep.protections),
+    Subject(kubelets.choose, kubelets.protections),
+    Subject(node_loss.choose, node_loss.protections),
 )
 
 

@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
 
 class Protection(TypedDict):
     """One protection, as it is when the run has ended."""
@@ -23,3 +26,10 @@ def on(name: str, text: str) -> Protection:
 
 def off(name: str, text: str) -> Protection:
     return Protection(name=name, is_on=False, text=text)
+
+
+def remedy(situation: Situation, name: str, obstacle: str = "", run: str = RUN_RECONFIGURE) -> str:
+    """What turns on the protection of an input, named without `cluster_`. `obstacle` is why its default stays off."""
+    if situation.request.is_set(f"cluster_{name}"):
+        return run if getattr(situation.inputs, name) else f"remove cluster_{name} from the inventory, and {run}"
+    return obstacle or run

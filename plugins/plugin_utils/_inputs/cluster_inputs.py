@@ -216,9 +216,9 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
         effective=RECONFIGURED,
     )
     kubelet_serving_certificates: bool = option(
-        False,
+        True,
         "Whether the cluster CA signs the kubelets' serving certificates, and API servers verify them. A service on the control planes approves the "
-        "certificate signing requests.",
+        "certificate signing requests. Not set: off if you provide these certificates in another way, or the CA cannot sign them.",
         effective=RECONFIGURED,
     )
     kubeadm_config: dict[str, Any] = option(

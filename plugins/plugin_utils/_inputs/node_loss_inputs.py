@@ -16,8 +16,8 @@ LONGEST_BUDGET = 300
 
 def _budget(value: int) -> Iterator[Fault]:
     """How short it can be depends on the cluster, and is checked with it."""
-    if not 0 < value <= LONGEST_BUDGET:
-        yield f"{value} is not between 1 and {LONGEST_BUDGET}", "write seconds, such as 20, or leave it out for Kubernetes' defaults"
+    if not 0 <= value <= LONGEST_BUDGET:
+        yield f"{value} is not between 0 and {LONGEST_BUDGET}", "write seconds, such as 20, or 0 for Kubernetes' defaults"
 
 
 @dataclass(frozen=True)
@@ -27,26 +27,30 @@ class NodeLossInputs:
     node_loss_budget: int | None = option(
         None,
         "Seconds after which a lost node is NotReady and its pods have left their Services. The timings of heartbeats, evictions and leader elections "
-        "follow from it; see `docs/configuration/node-loss.md`. Not set: Kubernetes' defaults.",
+        "follow from it; see `docs/configuration/node-loss.md`. 0 selects Kubernetes' defaults. Not set: 20, or up to 50 if the cluster needs longer.",
         check=_budget,
+        convert=lambda value: value or None,
         effective=RECONFIGURED,
         example="20",
     )
     reserve_resources: bool = option(
-        False,
+        True,
         "Whether memory and CPU are reserved for the system, the kubelet and the control plane, by the size of each machine; see "
-        "`docs/configuration/node-loss.md`.",
+        "`docs/configuration/node-loss.md`. Not set: a node whose pods would no longer fit is left alone.",
         effective=RECONFIGURED_NODE,
     )
     dns_on_every_node: bool = option(
-        False, "Whether every node runs CoreDNS and answers its own pods' queries; see `docs/configuration/dns-and-api.md`.", effective=RECONFIGURED
+        True,
+        "Whether every node runs CoreDNS and answers its own pods' queries; see `docs/configuration/dns-and-api.md`.",
+        effective=RECONFIGURED,
     )
     pods_use_endpoint: bool = option(
-        False,
-        "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/dns-and-api.md`.",
+        True,
+        "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/dns-and-api.md`. "
+        "Not set: on for a new cluster with a `vip`, unless its pod network is `cilium` or `none`; an existing cluster keeps what it has.",
         effective=RECONFIGURED,
     )
     orderly_shutdown: bool = option(
-        False,
+        True,
         "Whether a node that shuts down takes its pods out of their Services before they stop; see `docs/configuration/shutdown.md`.",
     )

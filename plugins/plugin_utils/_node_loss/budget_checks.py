@@ -98,19 +98,22 @@ def _obstacles(situation: Situation, budget: int) -> Iterator[str]:
 
 
 def check_budget(situation: Situation) -> Iterator[Problem]:
-    budget = situation.inputs.node_loss_budget
-    if not budget:
-        return
+    """A budget that the owner has not set is chosen so that it passes, or is the one that the cluster has."""
+    if (budget := situation.inputs.node_loss_budget) and situation.request.is_set(INPUT):
+        yield from budget_problems(situation, budget)
+
+
+def budget_problems(situation: Situation, budget: int) -> Iterator[Problem]:
     yield from _check_patches(situation.inputs.kubeadm_patches)
     own = timings.wanted_flags(situation, None)["controllerManager"]
     if obstacles := list(_obstacles(situation, budget)):
         possible = next((other for other in range(1, LONGEST_BUDGET + 1) if not any(_obstacles(situation, other))), None)
         settings = [f"{name} from cluster_kubeadm_config" for name in own if name.startswith(("node-monitor-", *ELECTION)) or name == "leader-elect"]
         settings += [f"{LEASE} from cluster_kubelet_config" for host in situation.nodes if LEASE in host.inputs.kubelet_config]
-        advice = f"write {possible}, the shortest that this cluster can keep" if possible else "leave it out"
+        advice = f"write {possible}, the shortest that this cluster can keep" if possible else "write 0"
         yield Problem(INPUT, f"is {budget}: {'; '.join(obstacles)}", advice + (f", or remove {listed(settings)}" if settings else ""))
-    elif "new settings" in situation.request.procedure.aspects and situation.request.cluster:
-        yield from _check_nodes(situation, situation.request.cluster["nodes"])
+    elif situation.request.cluster and ("new settings" in situation.request.procedure.aspects or not situation.request.is_set(INPUT)):
+        yield from _check_nodes(situation, budget, situation.request.cluster["nodes"])
 
 
 def _check_patches(directory: str) -> Iterator[Problem]:
@@ -121,10 +124,10 @@ def _check_patches(directory: str) -> Iterator[Problem]:
         yield Problem("cluster_kubeadm_patches", wrong, "move it to cluster_kubeadm_config or cluster_kubelet_config")
 
 
-def _check_nodes(situation: Situation, nodes: list[Node]) -> Iterator[Problem]:
+def _check_nodes(situation: Situation, budget: int, nodes: list[Node]) -> Iterator[Problem]:
     """What the inventory does not show, before controller managers get a shorter grace period."""
     minor = situation.kubernetes_minor
-    grace = timings.grace_of(timings.wanted_flags(situation, situation.inputs.node_loss_budget)["controllerManager"], minor)
+    grace = timings.grace_of(timings.wanted_flags(situation, budget)["controllerManager"], minor)
     if all(timings.grace_of(flags, minor) <= grace for flags in timings.running_flags(situation).values()):
         return
     if strangers := sorted({node["name"] for node in nodes} - {host.name for host in situation.nodes}):
@@ -155,9 +158,13 @@ def warn_of_stale_caches(situation: Situation) -> Iterator[str]:
         )
 
 
+def with_graceful_kubelet(situation: Situation) -> list[Host]:
+    """The nodes whose kubelet stops pods at a shutdown by itself."""
+    own = [(host, host.inputs.kubelet_config) for host in situation.nodes]
+    return [host for host, config in own if seconds(config, "shutdownGracePeriod", 0) or config.get("shutdownGracePeriodByPodPriority")]
+
+
 def check_shutdown(situation: Situation) -> Iterator[Problem]:
-    for host in situation.nodes if situation.inputs.orderly_shutdown else ():
-        own = host.inputs.kubelet_config
-        if seconds(own, "shutdownGracePeriod", 0) or own.get("shutdownGracePeriodByPodPriority"):
-            wrong = "has a shutdownGracePeriod beside cluster_orderly_shutdown, so the kubelet would stop pods before they have left their Services"
-            yield Problem(f"cluster_kubelet_config of {host.host}", wrong, "remove one of the two")
+    for host in with_graceful_kubelet(situation) if situation.inputs.orderly_shutdown else ():
+        wrong = "has a shutdownGracePeriod beside cluster_orderly_shutdown, so the kubelet would stop pods before they have left their Services"
+        yield Problem(f"cluster_kubelet_config of {host.host}", wrong, "remove one of the two")

@@ -39,4 +39,4 @@ def cost(inputs: Mapping[str, Any], cluster: Mapping[str, Any], found: Mapping[s
     budget = inputs.get("node_loss_budget")
     if budget and detected > budget:
         return f"{text}; run `ansible-playbook quorum.kubeadm.reconfigure` for the budget of {budget} s", True
-    return text + ("" if budget else "; see docs/configuration/node-loss.md"), False
+    return text, False

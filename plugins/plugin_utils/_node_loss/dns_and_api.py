@@ -17,6 +17,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reconciler import RECONCILER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -29,7 +30,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import fea
 
 Values = Mapping[str, Any]
 DNS_INPUT, API_INPUT = "cluster_dns_on_every_node", "cluster_pods_use_endpoint"
-RECONCILER = "endpoint-reconciler-type"
 GATE, GATE_ON_SINCE = "PreferSameTrafficDistribution", 34
 
 
@@ -41,23 +41,23 @@ def _listed(cluster: Values) -> Mapping[str, str]:
     return dict(cluster.get("dns_and_api", {}).get("api", {}))
 
 
-def _own_target(cluster: Values) -> str:
+def own_target(cluster: Values) -> str:
     return _listed(cluster).get(str(known.OWN_SLICE), "")
 
 
-def _reconciler(configuration: Values) -> str | None:
+def reconciler(configuration: Values) -> str | None:
     return flags_in(configuration.get("apiServer")).get(RECONCILER)
 
 
 def lacks_reconciler(cluster: Values) -> bool:
     """Whether kubeadm-config tells API servers not to list themselves."""
     text = str(cluster.get("documents", {}).get("cluster") or "")
-    return RECONCILER in text and _reconciler(yaml.safe_load(text)) == "none"
+    return RECONCILER in text and reconciler(yaml.safe_load(text)) == "none"
 
 
 def adopted(cluster: Values) -> dict[str, bool]:
     """The inputs that describe a cluster."""
-    return {"dns_on_every_node": bool(dns_state(cluster)), "pods_use_endpoint": bool(_own_target(cluster)) and lacks_reconciler(cluster)}
+    return {"dns_on_every_node": bool(dns_state(cluster)), "pods_use_endpoint": bool(own_target(cluster)) and lacks_reconciler(cluster)}
 
 
 def _family(inputs: Values) -> int:
@@ -79,13 +79,13 @@ def is_turned_off(situation: Situation, addon: str) -> bool:
     return bool((situation.inputs.kubeadm_config.get(catalogue.SECTIONS[addon]) or {}).get("disabled")) or catalogue.is_skipped(addon, skipped)
 
 
-def _check_dns(situation: Situation) -> Iterator[Problem]:
+def dns_problems(situation: Situation) -> Iterator[Problem]:
     inputs = situation.inputs
     if is_turned_off(situation, catalogue.DNS):
         yield Problem(DNS_INPUT, "copies kubeadm's CoreDNS, which dns.disabled or skipPhases turns off", "remove one of the two settings")
     gates = (feature_gates.of_control_planes(inputs.kubeadm_config), inputs.kube_proxy_config.get("featureGates") or {})
     if situation.kubernetes_minor < GATE_ON_SINCE:
-        yield Problem(DNS_INPUT, f"needs Kubernetes 1.{GATE_ON_SINCE}, in which a Service can prefer the same node", "leave it out until you have upgraded")
+        yield Problem(DNS_INPUT, f"needs Kubernetes 1.{GATE_ON_SINCE}, in which a Service can prefer the same node", "upgrade first")
     elif any(one.get(GATE) is False for one in gates):
         yield Problem(DNS_INPUT, f"needs the feature gate {GATE}, which is turned off", "remove one of the two settings")
 
@@ -99,20 +99,17 @@ def _why_no_endpoint(inputs: Values) -> str:
 
 
 def check_dns_and_api(situation: Situation) -> Iterator[Problem]:
-    inputs, target = situation.inputs, _own_target(situation.request.cluster or {})
-    yield from _check_dns(situation) if inputs.dns_on_every_node else ()
+    inputs = situation.inputs
+    yield from dns_problems(situation) if inputs.dns_on_every_node and situation.request.is_set(DNS_INPUT) else ()
     # A refused input has its default, which says nothing about the owner's endpoint.
-    if not (inputs.pods_use_endpoint or target) or any(name.startswith(("cluster_endpoint", "cluster_service_subnets")) for name in situation.refused_inputs):
+    if not inputs.pods_use_endpoint or any(name.startswith(("cluster_endpoint", "cluster_service_subnets")) for name in situation.refused_inputs):
         return
-    values, moves = without_secrets(inputs), target and "new endpoint" in situation.request.procedure.aspects
-    first = "first run `ansible-playbook quorum.kubeadm.reconfigure` with the old endpoint and without this input"
-    if not inputs.pods_use_endpoint:
-        yield from [Problem(API_INPUT, f"is not set, but pods still reach the API at {target}", first)] if moves else []
-    elif not endpoint(values):
+    values = without_secrets(inputs)
+    if not endpoint(values):
         can_have_both = situation.endpoint_type.floating and len(inputs.service_subnets) > 1
         second = f"write an IPv{_family(values)} address into cluster_endpoint_second_address, or " if can_have_both else ""
-        yield Problem(API_INPUT, _why_no_endpoint(values), second + (first if moves else "leave it out"))
-    elif (own := _reconciler(inputs.kubeadm_config)) not in (None, "none"):
+        yield Problem(API_INPUT, _why_no_endpoint(values), f"{second}leave it out")
+    elif (own := reconciler(inputs.kubeadm_config)) not in (None, "none"):
         yield Problem(API_INPUT, f"needs {RECONCILER} none, but cluster_kubeadm_config has {own}", "remove one of the two settings")
 
 
@@ -120,14 +117,16 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
     """Once, when an input is switched on."""
     inputs, cluster = situation.inputs, situation.request.cluster
     switches = "new settings" in situation.request.procedure.aspects
+    if "new endpoint" in situation.request.procedure.aspects and not inputs.pods_use_endpoint and own_target(cluster or {}):
+        yield "Pods will reach the API servers by a fixed list, which keeps one that fails, until you run `ansible-playbook quorum.kubeadm.reconfigure`."
     if not (switches or situation.request.procedure.gives_steps):
         return
     lacks_proxy = situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
     if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
-    if inputs.pods_use_endpoint and inputs.pod_network == "cilium" and (switches or not cluster) and not _own_target(cluster or {}):
+    if inputs.pods_use_endpoint and inputs.pod_network == "cilium" and (switches or not cluster) and not own_target(cluster or {}):
         yield f"{API_INPUT}: Cilium's entity kube-apiserver will be the endpoint, so a policy that admits it to a webhook will not match the API servers."
-    if inputs.pods_use_endpoint and switches and cluster and not _own_target(cluster) and (target := endpoint(without_secrets(inputs))):
+    if inputs.pods_use_endpoint and switches and cluster and not own_target(cluster) and (target := endpoint(without_secrets(inputs))):
         yield (
             f"{API_INPUT}: pods will reach the API at {known.host_port(*target)}. Policies of the pod network's own kinds must allow that, and "
             "Prometheus will no longer find the API servers in the Service kubernetes."
@@ -136,7 +135,7 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
 
 def api_differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str]]:
     if not inputs.get("pods_use_endpoint"):
-        return [(str(known.OWN_SLICE), _own_target(cluster), "")] if _own_target(cluster) else []
+        return [(str(known.OWN_SLICE), own_target(cluster), "")] if own_target(cluster) else []
     wanted = known.host_port(*target) if (target := endpoint(inputs)) else ""
     return [(name, there, wanted) for name, there in _listed(cluster).items() if wanted and there != wanted]
 
@@ -183,6 +182,10 @@ def to_endpoint(inputs: Values) -> dict[str, Any]:
     return {"api": "endpoint", "addresses": [target[0]], "port": target[1]} if target else {}
 
 
+def _servers(plan: Values) -> dict[str, Any]:
+    return {"addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER}
+
+
 def _leaves_old_nodes(plan: Values, cluster: Values, version: str) -> bool:
     """Whether a Ready node has another version after this run, and so may lack the image of the new CoreDNS."""
     old = {node["name"] for node in cluster["nodes"] if node["ready"] and node["version"] != version}
@@ -202,11 +205,14 @@ def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
     if goal == "finish":
         return evictions.completion(inputs, cluster, expected=bool(plan["initialise"] or plan["joining"] or plan["registering"]))
     if goal == "move_api":
-        return api if api and (_own_target(cluster) or lacks_reconciler(cluster)) else {}
+        if api:
+            return api if own_target(cluster) or lacks_reconciler(cluster) else {}
+        # The old endpoint goes, and API servers list themselves only after `reconfigure`.
+        return {"api": "endpoint", **_servers(plan)} if own_target(cluster) else {}
     if goal == "build_calico":
         return _first_pings(plan, cluster, known.CALICO_NODE.name)
     if goal == "switch":
-        back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
+        back = {"api": "servers", **_servers(plan)} if own_target(cluster) else {}
         agents = {"ping_budgets": budgets, "wait_for_agents": True} if (budgets := _ping_budgets(inputs, cluster)) else {}
         # A visit may change the taint of a control plane, which the label follows.
         policy = evictions.work(inputs, cluster, expected="evictions" in cluster)

@@ -18,17 +18,20 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import RESOURCES, Load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import RESERVED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import KUBELET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.new_defaults import switches_defaults_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.dns_and_api import dns_state
 
 Resources = dict[str, dict[str, str]]
 
+INPUT = "cluster_reserve_resources"
 SUFFIX = "-quorum-reserved+strategic.json"
 MIB = 2**20
 # What kubeadm's CoreDNS requests, in thousandths.
@@ -70,7 +73,7 @@ def of_static_pods(host: Host, found: Node, given: Sequence[Patch], situation: S
 
 def patches(host: Host, given: Sequence[Patch], situation: Situation) -> list[Patch]:
     """The patches of a node; none where its machine was not seen, and so is not changed."""
-    if not situation.inputs.reserve_resources or host.found is None:
+    if host.found is None or not is_reserved(host, host.found, given, situation):
         return []
     documents: dict[str, Any] = {KUBELET: of_kubelet(host, host.found, given)}
     for name, requests in of_static_pods(host, host.found, given, situation).items():
@@ -98,12 +101,14 @@ def _rejected(load: Load, resource: str, lacking: int) -> list[str]:
     return [*names, *(["further pods" if names else "pods"] if room < 0 else [])]
 
 
-def _check_node(host: Host, found: Node, load: Load | None, given: Sequence[Patch], situation: Situation) -> Iterator[Problem]:
+def _check_node(host: Host, found: Node, given: Sequence[Patch], situation: Situation) -> Iterator[Problem]:
+    cluster: Mapping[str, Any] = situation.request.cluster or {}
+    load: Load | None = cluster.get("pod_demands", {}).get("nodes", {}).get(host.name)
     ours, static = of_kubelet(host, found, given), of_static_pods(host, found, given, situation)
     there = found.get("reserved", {})
     wanted = {field: {**ours.get(field, {}), **(host.inputs.kubelet_config.get(field) or {})} for field in RESERVED} if ours else there
     gets_dns = situation.inputs.dns_on_every_node and not dns_state(situation.request.cluster or {})
-    subject, smaller = f"cluster_reserve_resources on {host.host}", "write smaller systemReserved and kubeReserved into its cluster_kubelet_config"
+    subject, smaller = f"{INPUT} on {host.host}", "write smaller systemReserved and kubeReserved into its cluster_kubelet_config"
     for resource, capacity in (("cpu", 1000 * found["condition"]["processors"]), ("memory", 1000 * MIB * found["memory_mb"])):
         kept = _total(wanted, resource) + _total(static, resource)
         # With the kubelet's default threshold for evictions.
@@ -116,12 +121,40 @@ def _check_node(host: Host, found: Node, load: Load | None, given: Sequence[Patc
                 yield Problem(subject, wrong, f"move pods away or lower their requests, or {smaller}")
 
 
-def check_reservations(situation: Situation) -> Iterator[Problem]:
+def given_patches(situation: Situation) -> list[Patch]:
+    """The owner's; none if another check refuses them."""
     directory = situation.inputs.kubeadm_patches
-    if not situation.inputs.reserve_resources or (directory and any(kubeadm_patches.faults(directory))):
-        return
-    given = kubeadm_patches.read(directory) if directory else []
-    cluster: Mapping[str, Any] = situation.request.cluster or {}
-    for host in situation.nodes:
-        if host.in_run and host.found:
-            yield from _check_node(host, host.found, cluster.get("pod_demands", {}).get("nodes", {}).get(host.name), given, situation)
+    return kubeadm_patches.read(directory) if directory and not any(kubeadm_patches.faults(directory)) else []
+
+
+def has_patch(found: Node) -> bool:
+    return any(name.endswith(SUFFIX) for name in found.get("patches", ()))
+
+
+def lacks_room(host: Host, found: Node, given: Sequence[Patch], situation: Situation) -> bool:
+    """Whether the reservations would leave too little for the pods' requests, or for the memory that they use now."""
+    limited = _total(of_kubelet(host, found, given), "memory") if host.state in MEMBER_STATES else 0
+    return limited > 1000 * MIB * found.get("memory_available_mb", found["memory_mb"]) or any(_check_node(host, found, given, situation))
+
+
+def is_reserved(host: Host, found: Node, given: Sequence[Patch], situation: Situation) -> bool:
+    """By default each node decides for itself, so that a full one neither loses pods nor holds back the others."""
+    if not situation.inputs.reserve_resources or situation.request.is_set(INPUT) or has_patch(found):
+        return situation.inputs.reserve_resources
+    joins = situation.course.steps.get(host.host) in ("init", "join", "rejoin")
+    is_due = switches_defaults_on(situation) or (joins and _others_have_them(situation))
+    return is_due and not lacks_room(host, found, given, situation)
+
+
+def _others_have_them(situation: Situation) -> bool:
+    """Also if no member is left to tell."""
+    members = (host.found for host in situation.nodes if host.found and host.state in MEMBER_STATES)
+    return max(map(has_patch, members), default=True)
+
+
+def check_reservations(situation: Situation) -> Iterator[Problem]:
+    if situation.inputs.reserve_resources and situation.request.is_set(INPUT):
+        given = given_patches(situation)
+        for host in situation.nodes:
+            if host.in_run and host.found:
+                yield from _check_node(host, host.found, given, situation)

@@ -23,7 +23,7 @@ NAMES = tuple(
     PREFIX + name
     for name in (
         "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config "
-        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address node_loss_budget reserve_resources forwarded_ports forwarded_addresses "
+        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address reserve_resources forwarded_ports forwarded_addresses "
         "cloud_controller provider_id kubeadm_node_config"
     ).split()
 )
@@ -62,14 +62,12 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
     }
 
 
-def needs_pod_demands(variables: Mapping[str, Any], procedure: str, node: Mapping[str, Any]) -> bool:
-    """Whether the requests and tolerations of all pods are worth reading. `node` is what was found on the host, which may have a former budget."""
+def needs_pod_demands(variables: Mapping[str, Any], procedure: str) -> bool:
+    """Whether the requests and tolerations of all pods are worth reading. Only `reconfigure` gives a member the default reservations."""
     aspects = PROCEDURES[procedure].aspects if procedure in PROCEDURES else frozenset()
-    if aspects.isdisjoint({"requests", "tolerations"}):
-        return False
-    inputs = read_inputs({"": variables}).cluster
-    has_budget = bool(inputs.node_loss_budget or node.get("heartbeats", {}).get("budget"))
-    return (has_budget and "tolerations" in aspects) or (inputs.reserve_resources and "requests" in aspects)
+    if "requests" in aspects and variables.get("cluster_reserve_resources") is not None and read_inputs({"": variables}).cluster.reserve_resources:
+        return True
+    return not aspects.isdisjoint({"new settings", "tolerations"})
 
 
 def has_cloud(variables: Mapping[str, Any]) -> bool:

@@ -27,6 +27,13 @@ def verify_command(typed: str, inventories: Sequence[str], collection: str, here
     return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path)), *options])
 
 
+def protection_lines(plan: Mapping[str, Any], in_full: bool) -> list[str]:
+    """What protects the cluster, if `in_full`, and what does not yet."""
+    rows = {is_on: aligned(([one["name"]], one["text"]) for one in plan["protections"] if one["is_on"] is is_on) for is_on in (True, False)}
+    heading = "One thing is left to do:" if len(rows[False]) == 1 else "These protections are off:"
+    return [*(["It is protected by:", *rows[True]] if in_full and rows[True] else []), *([heading, *rows[False]] if rows[False] else [])]
+
+
 def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = ()) -> list[str]:
     """The lines for a run that has come to its end, so that what was planned is done; one alone where no host had anything to do.
 

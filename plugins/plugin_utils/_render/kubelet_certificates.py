@@ -48,8 +48,8 @@ def kubelet_certificates(situation: Situation) -> KubeletCertificates:
     members = [host for host in situation.nodes if host.found is None or host.state in MEMBER_STATES]
     serving = [host.found["kubelet_serving"] for host in members if host.found]
     has_approver = any(one["approver"] for one in serving)
-    # Without an approver of ours, the flag is the user's own.
-    required_now = any(one["required"] for one in serving) and has_approver
+    # Without an approver of ours, the flag is the user's own, or that of a first run that was killed.
+    required_now = any(one["required"] for one in serving) and (has_approver or (wanted and all(one["requested"] for one in serving)))
     having = {host.name for host in members if _has_one(host, situation)}
     # Also those that the inventory does not have.
     known = [node["name"] for node in situation.request.cluster["nodes"]] if situation.request.cluster else []

@@ -26,8 +26,6 @@ def image_tag(archive):
 
 
 LAB = ROOT / "inventories/lab"
-# The demo's inputs for a lost machine. A test names those that it wants.
-AVAILABILITY = LAB / "group_vars/all/availability.yml"
 CONTAINERS = load(LAB / "group_vars/all/containers.yml")
 VERSION = load(LAB / "group_vars/all/cluster.yml")["cluster_kubernetes_version"]
 # The inputs of a cluster of the minor before, which can be upgraded to the lab's own inputs.
@@ -48,7 +46,8 @@ class Inventory:
 
     def reset(self, inputs=None, nodes=NODES, source=LAB):
         shutil.rmtree(self.path, ignore_errors=True)
-        shutil.copytree(source, self.path, ignore=shutil.ignore_patterns(AVAILABILITY.name))
+        # Earlier releases have optional inputs in that file. A test names those that it wants.
+        shutil.copytree(source, self.path, ignore=shutil.ignore_patterns("availability.yml"))
         for file in self.path.rglob("*.yml"):
             text = file.read_text().replace(DEMO.addresses, NETWORK.addresses).replace(DEMO.containers + "{host}", NETWORK.containers + "{host}")
             file.write_text(text.replace("{{ inventory_dir }}/../..", str(ROOT)))

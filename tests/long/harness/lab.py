@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
-from .inventory import AVAILABILITY, PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory, load
+from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
 from .machines import NODES, Machine
 from .saved import KUBECONFIG, Saved
 
@@ -163,7 +163,7 @@ class Lab:
         if not now:
             raise AssertionError("--running: no cluster answers")
         if not known:
-            self.inventory.reset(load(AVAILABILITY) | (PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {}))
+            self.inventory.reset(PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {})
         inputs = self.inventory.inputs
         if {**inputs, **needs.inputs} != inputs or ({node.name for node in needs.nodes}, needs.suite) != (set(now["versions"]), machines.SUITE):
             raise AssertionError(f"--running: this test needs {needs}, and the cluster has the inputs {inputs}")

@@ -27,6 +27,8 @@ ON = {
     "cluster_orderly_shutdown": True,
 }
 
+KUBERNETES_DEFAULTS = {**OFF, **dict.fromkeys(ON.keys() - OFF.keys(), False), "cluster_node_loss_budget": 0}
+
 needs = pytest.mark.needs(ON, NODES, reusable=True)
 
 

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT, own_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, signer
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import COMMAND, ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -40,8 +40,19 @@ def _described(situation: Situation, authority: str, hosts: Sequence[Host]) -> l
         names += configuration["apiServer"].get("certSANs") or []
     names = [*names, *(name for host in servers for name in (host.name, str(host.address or "")))] if servers else []
     if authority == CLUSTER and kubelet_certificates(situation)["requested"]:
-        names += [name for host in situation.nodes if host in hosts for name in (host.name, *node_addresses(host, situation))]
+        names += _of_kubelets(situation, [host for host in situation.nodes if host in hosts])
     return [str(name) for name in names if name]
+
+
+def _of_kubelets(situation: Situation, nodes: Iterable[Host]) -> list[str]:
+    return [name for host in nodes for name in (host.name, *node_addresses(host, situation))]
+
+
+def forbidden_kubelet_names(situation: Situation) -> list[str]:
+    """What the cluster CA could not put into the kubelets' serving certificates."""
+    given = own_authorities(situation.inputs.certificate_authorities).get(CLUSTER) if situation.is_new else None
+    chain = with_issuers(given.certificate, given.issuers) if given else _chain(situation, CLUSTER)
+    return forbidden(chain, _of_kubelets(situation, situation.nodes)) if any(map(has_constraints, chain)) else []
 
 
 def _present(authority: str, hosts: Iterable[Host]) -> list[str]:

@@ -219,3 +219,9 @@ def describe(facts: Facts, description: Description) -> None:
     _kubelet(facts, description)
     _kube_proxy(facts, description)
     _marks(facts, description)
+
+
+def leave_defaults_open(description: Description) -> None:
+    """What the cluster merely lacks is no choice of its owner. Without these inputs, every playbook but `reconfigure` keeps it as it is."""
+    for name in ("kubelet_serving_certificates", "reserve_resources", "orderly_shutdown", "dns_on_every_node", "pods_use_endpoint"):
+        description.shared.pop(name, None)

@@ -22,10 +22,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _judge,
     _listed,
     _needs_cluster,
+    _rows,
     _together,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import said
 
+PROTECTED = "Every protection is on"
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"
 CONTROL_PLANE_LISTENERS = {(port.number, port.process) for port in PORTS if port.on in ("control_plane", "etcd_member")}
 
@@ -167,3 +169,11 @@ def _said(state: str) -> str:
 def _node_loss(evidence: Evidence) -> Iterator[Check]:
     if told := cost(evidence.plan["inputs"], evidence.cluster, evidence.found):
         yield Check("What a lost node costs", True, *told)
+
+
+@_needs_cluster(PROTECTED)
+def _protections(evidence: Evidence) -> Check:
+    every = evidence.plan["protections"]
+    if off := [f"{one['name']}: {one['text']}" for one in every if not one["is_on"]]:
+        return Check(PROTECTED, True, f"no, {len(off)} of {len(every)} {'is' if len(off) == 1 else 'are'} off{_rows(*off)}", warning=True)
+    return Check(PROTECTED, True, _listed(one["name"] for one in every))

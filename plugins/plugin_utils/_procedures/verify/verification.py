@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _renewal, _uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import (
+    PROTECTED,
     _cloud_controller,
     _control_planes,
     _drift,
@@ -35,6 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _node_loss,
     _nodes,
     _ports,
+    _protections,
     _tokens,
     _workers,
 )
@@ -231,7 +233,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             "Kubelets serve with certificates of the cluster",
             fails="a kubelet's certificate cannot be verified, or a control plane approves no requests",
             warns="a renewal is late, or API servers still accept any certificate",
-            only_if="`cluster_kubelet_serving_certificates` is true",
+            only_if="the cluster has them, or `cluster_kubelet_serving_certificates` is set",
         ),
     ],
     _rotation: [
@@ -253,6 +255,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             only_if="a host has certificates",
         ),
     ],
+    _protections: [Line(PROTECTED, warns="one of the [defaults](../design/defaults.md) is off, or no backup has left the control planes")],
 }
 
 

@@ -274,8 +274,8 @@ def test_verify_names_pods_with_other_tolerations():
 
 
 def test_pods_are_read_only_for_these_inputs():
-    assert not any(needs_pod_demands({}, procedure, built(None)["w1"]) for procedure in ("reconfigure", "upgrade", "verify"))
-    assert needs_pod_demands({}, "verify", built(10)["w1"]) and needs_pod_demands(RESERVE, "upgrade", {})
+    assert [procedure for procedure in ("site", "reconfigure", "upgrade", "verify") if needs_pod_demands({}, procedure)] == ["reconfigure", "verify"]
+    assert needs_pod_demands(RESERVE, "upgrade")
 
 
 def sized(memory):

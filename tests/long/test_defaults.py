@@ -1,0 +1,130 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The default inputs protect a new cluster, and clusters in use get there by the changelog's steps."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+
+import pytest
+from harness import by_hand, checks, client, in_use, machines, repair
+from harness.commands import ROOT, export
+from harness.inventory import load
+from harness.machines import CONTROL_PLANES, CP1, W1
+
+RELEASE = "81131ce6"
+NODES = (*CONTROL_PLANES, W1)
+PLANTED = "planted-in-a-secret-6f1c"
+LEFT_TO_DO, BY_CHOICE = "backup off the control planes", "pods use the endpoint"
+
+
+def plant():
+    client.run_served_pods()
+    in_use.furnish(W1)
+    client.kubectl("create", "secret", "generic", "planted", f"--from-literal=word={PLANTED}")
+
+
+def assert_secret_is_served():
+    assert base64.b64decode(client.get("secret/planted")["data"]["word"]).decode() == PLANTED
+
+
+def protections_off(cluster, *words):
+    output = checks.assert_healthy(cluster, NODES, *words).output
+    below = output.partition("Every protection is on:")[2].splitlines()[1:]
+    end = next(number for number, line in enumerate(below) if not line.startswith("    "))
+    return {line.strip().partition(":")[0] for line in below[:end]}
+
+
+def assert_protected():
+    assert_secret_is_served()
+    for node in CONTROL_PLANES:
+        assert node.shell('grep -rlF -- "$1" /var/lib/etcd || true', PLANTED) == "", node
+        assert node.shell("grep -rlF /registry/secrets/default/planted /var/lib/etcd"), node
+        assert "--kubelet-certificate-authority=" in "".join(node.running("kube-apiserver")), node
+    assert client.kubectl("logs", "--namespace=kube-system", "daemonset/kube-proxy")
+    assert client.get("daemonset/coredns-node", "--namespace=kube-system")["status"]["numberReady"] == len(NODES)
+    assert all(node["status"]["allocatable"]["cpu"] != node["status"]["capacity"]["cpu"] for node in client.nodes().values())
+    in_use.assert_intact(W1)
+
+
+@contextlib.contextmanager
+def no_pod_deleted():
+    def owners_pods():
+        return {pod["metadata"]["uid"] for pod in client.get("pods", "--all-namespaces")["items"] if pod["metadata"]["namespace"] != "kube-system"}
+
+    pods, containers = owners_pods(), repair.application_containers(NODES)
+    assert pods and containers
+    yield
+    assert pods <= owners_pods()
+    assert containers <= repair.application_containers(NODES)
+
+
+def take_the_changelogs_steps(cluster, *words, encrypts=True):
+    with no_pod_deleted():
+        before = {node: node.running("kube-apiserver") for node in CONTROL_PLANES}
+        cluster.run("site", *words).says("^These protections are off:")
+        assert {node: node.running("kube-apiserver") for node in CONTROL_PLANES} == before
+        for playbook in ("reconfigure", "rotate_encryption_key")[: 1 + encrypts]:
+            run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT))
+            assert [one.line for one in checks.totals(run) if one.reads.failed or one.writes.failed or one.service.failed] == []
+    checks.assert_changed_nothing(cluster.run("site", *words))
+
+
+def restore_onto_new_control_planes(cluster, archive, *words):
+    machines.replace(*CONTROL_PLANES)
+    cluster.run("restore", *words, restore=archive)
+    assert_secret_is_served()
+    client.wait_for_pods()
+    assert client.kubectl("logs", "--namespace=kube-system", "daemonset/kube-proxy")
+    in_use.assert_intact(W1)
+
+
+@pytest.mark.needs(nodes=NODES)
+def test_a_new_cluster_survives_the_loss_of_one_control_plane_and_of_all(cluster, vault, tmp_path):
+    plant()
+    assert_protected()
+    assert protections_off(cluster) == {LEFT_TO_DO}
+    machines.replace(CP1)
+    cluster.run("site")
+    assert client.kubectl_at(CP1, "get", "secret/planted")
+    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
+    assert protections_off(cluster) == set()
+    restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
+    assert_protected()
+    checks.assert_converged(cluster, NODES)
+
+
+@pytest.mark.needs(nodes=NODES, built=False)
+def test_a_cluster_of_the_required_inputs_gets_them_and_its_archive_restores(cluster, vault, tmp_path):
+    cluster.build_with(export(RELEASE, tmp_path / "release"), {}, NODES)
+    plant()
+    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
+    cluster.use(ROOT)
+    take_the_changelogs_steps(cluster)
+    assert_protected()
+    assert protections_off(cluster) == {LEFT_TO_DO, BY_CHOICE}
+    restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
+    assert cluster.run("verify").lines("^✗") == []
+
+
+@pytest.mark.needs(nodes=NODES, built=False)
+def test_a_cluster_of_the_earlier_example_gets_them(cluster, tmp_path):
+    release = export(RELEASE, tmp_path / "release")
+    cluster.build_with(release, load(release / "inventories/onprem/group_vars/all/availability.yml"), NODES)
+    plant()
+    cluster.use(ROOT)
+    take_the_changelogs_steps(cluster)
+    assert_protected()
+    assert protections_off(cluster) == {LEFT_TO_DO}
+
+
+@pytest.mark.needs(by_hand=by_hand.GUIDED)
+def test_an_adopted_cluster_gets_them_and_keeps_its_own_encryption(cluster, vault):
+    plant()
+    by_hand.adopt(cluster, vault)
+    take_the_changelogs_steps(cluster, vault, encrypts=False)
+    assert_protected()
+    assert {value.split(b":")[4] for value in client.stored_secrets().values()} == {b"key1"}
+    assert protections_off(cluster, vault) == {LEFT_TO_DO}
