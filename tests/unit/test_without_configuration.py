@@ -14,7 +14,7 @@ import pytest
 
 from .ansible_programs import COLLECTIONS
 
-# Stands in for ssh: records its arguments and whether a module came on standard input, and fails like sudo.
+# Stands in for ssh: records its arguments and whether it is asked to prepare files, and fails like sudo.
 SSH = """#!/bin/sh
 case "$*" in *AnsiballZ*|*mkdir*|*"echo ~"*) how=files ;; *) how=piped ;; esac
 echo "$how $*" >> calls
@@ -58,6 +58,7 @@ def run(directory: Path, inventory: str, configuration: str, environment: dict[s
     ("inventory", "configuration", "environment", "arguments", "has", "lacks"),
     [
         pytest.param(USER, "", {}, [SITE], ["piped", "sudo", ALIVE, "ControlPersist=60s"], [" -C "], id="nothing is set"),
+        pytest.param(USER + "\nansible_ssh_common_args=-F {{ inventory_dir }}/own", "", {}, [SITE], ["sudo", "/own "], [], id="a host keeps its variables"),
         pytest.param("", "", {}, [SITE, "-u", "deploy"], ["sudo"], [], id="the user on the command line"),
         pytest.param("", "", {}, ["quorum.kubeadm.adopt", "-e", "adopt_to=new"], ["piped", ALIVE], [" -C "], id="adopt"),
         pytest.param("", "", {}, [SITE], ["piped"], ["sudo"], id="the login may be root"),

@@ -7,9 +7,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 
+from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
@@ -75,6 +79,21 @@ def test_a_restore_takes_the_name_of_surviving_hosts_or_of_the_snapshot(used: st
 def test_hosts_are_asked_about_the_name_that_the_plan_will_have(server: str | None, given: dict[str, str], name: str) -> None:
     node = using(f"{server}:6443")["w1"] if server else None
     assert questions(with_name({"cluster_endpoint_address": VIP, **given}, node), "site")["resolve"] == name
+
+
+@pytest.mark.parametrize(("server", "names"), [(DEFAULT, [DEFAULT]), ("api.lab.test", [DEFAULT, "api.lab.test"])])
+def test_a_host_is_asked_twice_only_about_another_name_than_the_default(monkeypatch: pytest.MonkeyPatch, server: str, names: list[str]) -> None:
+    asked: list[str] = []
+
+    def ask(_self: Any, arguments: dict[str, Any], _variables: Any) -> dict[str, Any]:
+        asked.append(arguments["resolve"])
+        return {"node": using(f"{server}:16443")["w1"] | {"clock": 0}}
+
+    monkeypatch.setattr(cluster_host_info.ActionModule, "_ask", ask)
+    task = Mock(args={}, async_val=0, check_mode=False, delegate_to=None)
+    action = cluster_host_info.ActionModule(task, Mock(), Mock(), DataLoader(), Templar(loader=DataLoader()))
+    action.run(task_vars={"inventory_hostname": "w1", "procedure": "verify", "cluster_endpoint_address": VIP})
+    assert asked == names
 
 
 @pytest.mark.parametrize("version", ["1.35.3", "1.37.5"])
