@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import DEFAULT_NAME, ENDPOINT_TYPES, EndpointType, Groups, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups, split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES, MEANT
@@ -139,14 +139,6 @@ class Situation:
     @cached_property
     def endpoint_host_port(self) -> str:
         return f"{url_host(self.endpoint_host)}:{self.endpoint_port}"
-
-    @cached_property
-    def outside_server(self) -> str:
-        """The host and port in a kubeconfig that leaves the nodes; empty where the endpoint's own will do."""
-        if not self.endpoint_type.from_outside:
-            return f"{url_host(str(self.hosts[self.course.primary].address))}:{ports.API_SERVER}"
-        # Only the nodes resolve the default name. The address is in the certificates too.
-        return f"{url_host(str(self.endpoint_address))}:{self.endpoint_port}" if self.endpoint_address and self.endpoint_host == DEFAULT_NAME else ""
 
     @cached_property
     def has_endpoint_already(self) -> bool:

@@ -39,6 +39,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.outside_clients import outside_server
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
@@ -358,7 +359,7 @@ def _plan(request: Request) -> Plan:
         http_proxy=http_proxy.planned(situation),
         kubeadm=kubeadm,
         kubelet_certificates=kubelet_certificates(situation),
-        fetch_kubeconfig_server=situation.outside_server,
+        fetch_kubeconfig_server=outside_server(situation),
         calico_version=situation.calico_version,
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,

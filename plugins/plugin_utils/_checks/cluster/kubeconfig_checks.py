@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage, pins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.outside_clients import outside_server
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -22,7 +23,7 @@ def _wanted(situation: Situation, there: Origin) -> Origin | None:
     if "restoring" in situation.request.procedure.aspects and course.initialise and not (restoration and restoration.snapshot):
         return None
     primary = situation.hosts[course.primary]
-    server = situation.outside_server or situation.endpoint_host_port
+    server = outside_server(situation) or situation.endpoint_host_port
     # Another cluster may have the same endpoint. Only one that is built now, or that had this CA, explains the file.
     has_successor = course.initialise or not there.authorities.isdisjoint(lineage(course.ca_hash, situation.request.found.values()))
     servers = [url for url in there.servers if has_successor and split_endpoint(url.removeprefix("https://")) == split_endpoint(server)]

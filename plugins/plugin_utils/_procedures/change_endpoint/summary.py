@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.outside_clients import outside_server
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD, Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
@@ -123,8 +124,8 @@ def _kubeconfigs(change: Change) -> Iterator[Row]:
         return
     if gone:
         yield ["to replace"], f"every other kubeconfig with the server {' or '.join(gone)}; the credentials stay valid:"
-        yield [""], f"kubectl config set-cluster {situation.inputs.name} --server=https://{situation.outside_server or endpoints.new}"
-    if address and as_address(endpoints.new.host) is None and not situation.outside_server:
+        yield [""], f"kubectl config set-cluster {situation.inputs.name} --server=https://{outside_server(situation) or endpoints.new}"
+    if address and as_address(endpoints.new.host) is None and not outside_server(situation):
         yield ["DNS"], f"outside the nodes, {endpoints.new.host} must resolve to {address}"
 
 

@@ -183,7 +183,8 @@ def test_a_refusal_of_the_plan(tmp_path, callback):
     status, output, result = run(tmp_path, "quorum.kubeadm.site", *words, hosts=["cp1"], ANSIBLE_STDOUT_CALLBACK=callback, QUORUM_PHASES_FILE="phases.json")
     assert status == 2
     assert output.count("there is no such input") == 1
-    assert [word in output for word in ("Origin:", "fatal:", "above", "PLAY RECAP", "on hosts  changed", "ignoring: proxies")] == [callback == "default"] * 6
+    assert [word in output for word in ("Origin:", "fatal:", "above", "PLAY RECAP", "on hosts  changed")] == [callback == "default"] * 5
+    assert "ignoring: proxies" not in output
     (error,) = result["errors"]
     assert (result["status"], error["task"], error["hosts"]) == ("failed", "Plan the run", [])
     assert "there is no such input" in error["message"] and "fatal" not in error["message"]
