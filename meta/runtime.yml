@@ -36,6 +36,7 @@ plugin_routing:
     drill_stalls: *on_host
     drill_timings: *on_host
     encryption_in_force: *on_host
+    encryption_keys: *on_host
     endpoint_config_maps: *on_host
     endpoint_kubeconfigs: *on_host
     etcd_defragment: *on_host

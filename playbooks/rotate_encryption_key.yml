@@ -1,5 +1,5 @@
 ---
-# Lets all API servers encrypt by the key that the inventory describes, or not any more: docs/configuration/encryption.md.
+# Lets all API servers encrypt by a new key, generated or from the inventory, or not any more: docs/configuration/encryption.md.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
@@ -76,13 +76,14 @@
     - name: Add the new key for decryption
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
-        step: lets API servers read by the new key
+        # From the key's name in the Lease, the run after a killed one knows which key to continue with.
+        step: lets API servers read by the new key {{ plan.encryption.new_key }}
         layout: "{{ plan.encryption.readable[inventory_hostname] }}"
 
     - name: Switch encryption to the new key
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
-        step: lets API servers write by the new key
+        step: lets API servers write by the new key {{ plan.encryption.new_key }}
         layout: "{{ plan.encryption.written }}"
       when: goes_on
 

@@ -13,6 +13,7 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import has_external_etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import RESTORED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
@@ -37,7 +38,8 @@ class ActionModule(SecretAction):
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):
                     arguments[name] = yaml.safe_load(document) if document else arguments.get(name, {})
                 arguments["cluster_configuration"] = with_endpoint(arguments["cluster_configuration"], described)
-                if any(name.lstrip("/") not in RESTORED for name in archive.contents["files"]):
+                has_keys = any(name.lstrip("/") not in RESTORED for name in archive.contents["files"])
+                if has_keys or {"name": FILE_FLAG, "value": FILE} in (described.get("apiServer") or {}).get("extraArgs", []):
                     arguments["cluster_configuration"] = with_encryption(arguments["cluster_configuration"], described)
                 # A dedicated etcd may have other addresses now. Its first host gets the data, and the control plane the keys.
                 dedicated = has_external_etcd(arguments["cluster_configuration"])

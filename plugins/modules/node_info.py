@@ -356,9 +356,10 @@ node:
     encryption:
       description:
         - How a control plane encrypts what it writes to etcd, without secrets. C(flag) is the file that its API server's flag names, None without.
-          C(layout) has the providers of each resource as P(quorum.kubeadm.control_plane_files#role) was given them; None without that file, and empty where
+          C(layout) has the providers of each resource as M(quorum.kubeadm.encryption_keys) was given them; None without that file, and empty where
           somebody else has written it.
         - C(own_layout) has the same of another file, if the flag names one.
+        - C(keyring) has the name and the mark of each key that M(quorum.kubeadm.encryption_keys) keeps here.
       type: dict
       sample:
         flag: /etc/kubernetes/api-server/encryption.json

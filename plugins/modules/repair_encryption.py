@@ -35,6 +35,11 @@ options:
   secrets:
     description: The inventory's keys, as a JSON list of names and secrets in base64.
     type: str
+  keyrings:
+    description: What M(quorum.kubeadm.encryption_keys) has offered.
+    type: list
+    elements: str
+    default: []
   offer:
     description: What M(quorum.kubeadm.repair_archive) has read of an archive's EncryptionConfiguration.
     type: str
@@ -71,6 +76,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
 
 ROOT = Path("/")
@@ -78,12 +84,14 @@ ROOT = Path("/")
 
 def _secrets(params: Mapping[str, Any]) -> dict[str, str]:
     """The archive's come last, since it is named for a key that the inventory lacks or has wrong."""
-    secrets = {str(key["name"]): str(key["secret"]) for key in json.loads(base64.b64decode(params["secrets"]))} if params["secrets"] else {}
+    kept = encryption_keys.united(base64.b64decode(offer).decode() for offer in params["keyrings"])
+    secrets = {name: secret for (name, _mark), secret in kept.items()}
+    secrets |= {str(key["name"]): str(key["secret"]) for key in json.loads(base64.b64decode(params["secrets"]))} if params["secrets"] else {}
     if params["offer"]:
         offer = json.loads(base64.b64decode(params["offer"]))
         if offer["problem"]:
             raise Refused(f"{offer['host']} cannot provide the key: {offer['problem']}")
-        secrets.update(lost_keys.secrets_in(offer["copies"][FILE]))
+        secrets.update({name: secret for (name, _mark), secret in encryption_keys.among(offer["copies"]).items()})
     return secrets
 
 
@@ -105,7 +113,7 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     if check_mode:
         return {"changed": True}
     if state == "readable":
-        then = "Keep it in cluster_encryption_keys, after the current key, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+        then = "Run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
         note = f"{FILE} has {', '.join(sorted({group['name'] for group in groups}))} again. {then}"
         return {"changed": True, "note": note} if lost_keys.add_keys(groups, _secrets(params), runner, root) else {"changed": False}
     count, copy = lost_keys.delete(groups, root)
@@ -119,6 +127,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["counted", "readable", "unreadable", "deleted"], "required": True},
             "groups": {"type": "list", "elements": "dict", "default": []},
             "secrets": {"type": "str", "no_log": True},
+            "keyrings": {"type": "list", "elements": "str", "default": [], "no_log": True},
             "offer": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,

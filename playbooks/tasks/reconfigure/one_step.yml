@@ -90,9 +90,9 @@
     tests_with_pod: "{{ __visit_pod_before.runs | default(false) or __visit_kept.unjudged | default(false) }}"
     change: "{{ changes.hosts[inventory_hostname] }}"
     components: "{{ change.components }}"
-    files: "{{ node.files + encryption_files + own_files }}"
+    files: "{{ node.files + own_files }}"
+    file_paths: "{{ files | map(attribute='path') | list + node.encryption | ternary([plan.encryption.file], []) }}"
     # Past the plan, as above.
-    encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
     own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
 
 - name: Set how pods reach DNS and the API

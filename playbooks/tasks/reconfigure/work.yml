@@ -15,7 +15,7 @@
   quorum.kubeadm.kubeadm_reconfigure:
     state: kept
     resumed: "{{ inventory_hostname in plan.todo }}"
-    files: "{{ files | map(attribute='path') }}"
+    files: "{{ file_paths }}"
     forget_answers: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
   register: __visit_kept
 
@@ -49,6 +49,12 @@
     control_plane_files_list: "{{ files }}"
   when: files | length > 0
 
+- name: Give the control plane its encryption keys
+  ansible.builtin.include_tasks: ../nodes/encryption.yml
+  vars:
+    layout: "{{ node.encryption }}"
+  when: node.encryption | length > 0
+
 # Control planes are visited first, so whatever kubelet requests a certificate finds somebody who approves it.
 - name: Set up approval of kubelet serving certificates
   ansible.builtin.include_role:
@@ -69,7 +75,7 @@
     certificate: "{{ change.certificate }}"
     # The other control planes get the same settings.
     canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
-    files: "{{ files | map(attribute='path') }}"
+    files: "{{ file_paths }}"
     node_loss_budget: "{{ plan.inputs.node_loss_budget | default(0, true) }}"
     # Nothing restarts after this, so the return to service need not compare again.
     forget_answers: true

@@ -7,11 +7,22 @@
       vars:
         __archive_wanted: "{{ step.archive }}"
 
+    - name: Read the key from a control plane's keyring
+      quorum.kubeadm.encryption_keys:
+        state: offered
+      loop: "{{ step.keepers }}"
+      loop_control:
+        loop_var: __keys_holder
+      delegate_to: "{{ __keys_holder | default(inventory_hostname) }}"
+      no_log: true
+      register: __repair_keys_offered
+
     - name: Add the key, and wait until the objects can be read
       quorum.kubeadm.repair_encryption:
         state: readable
         groups: "{{ step.groups }}"
         secrets: "{{ cluster_encryption_keys | default([], true) | to_json | b64encode }}"
+        keyrings: "{{ __repair_keys_offered.results | default([]) | selectattr('offer', 'defined') | map(attribute='offer') | list }}"
         offer: "{{ __repair_archived.offer | default(omit) }}"
       register: __repair_keys_added
 

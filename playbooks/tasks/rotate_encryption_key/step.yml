@@ -19,12 +19,7 @@
           register: __visit_recorded
 
         - name: Write the encryption configuration
-          ansible.builtin.include_role:
-            name: quorum.kubeadm.control_plane_files
-            rolespec_validate: false
-          vars:
-            # Past the plan, which holds no secret.
-            control_plane_files_list: "{{ layout | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
+          ansible.builtin.include_tasks: ../nodes/encryption.yml
 
         - name: Wait until the API server has loaded the encryption configuration
           quorum.kubeadm.encryption_in_force:

@@ -14,11 +14,11 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers, snapshot_contents
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_keys, shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints, patiently
@@ -45,6 +45,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
 STAGED = "/var/lib/quorum.kubeadm/restore"
+STAGED_KEYS = f"{STAGED}/encryption-keys.json"
 # ... and is here while it begins. With the mark of an unfinished `init` it says that a cluster which lives already is one that is just being restored.
 BEGUN = "/var/lib/quorum.kubeadm/restoring"
 # Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
@@ -300,10 +301,12 @@ def stage_own(root: Path, path: str) -> None:
 
 
 def stage_files(root: Path, files: Mapping[str, str]) -> None:
-    """Keep the cluster's keys until the control plane is made. The file of encryption at rest is not kubeadm's: who describes the cluster writes it."""
+    """Keep the cluster's keys until the control plane is made. Those of encryption at rest are not kubeadm's: the module encryption_keys takes them."""
     staged = root / STAGED.lstrip("/")
     staged.mkdir(mode=0o700, parents=True, exist_ok=True)
     step_records.clear(staged / ORIGIN)
+    if secrets := encryption_keys.among(files):
+        atomic.write(root / STAGED_KEYS[1:], encryption_keys.keyring(secrets))
     # A killed run may have staged another archive.
     for path in shared_keys.RESTORED:
         if f"/{path}" not in files:

@@ -100,12 +100,6 @@ def _status(url: str, root: Path) -> int | None:
     return None
 
 
-def secrets_in(text: str) -> dict[str, str]:
-    """Return the keys in the collection's EncryptionConfiguration, by name."""
-    providers = [settings or {} for entry in json.loads(text)["resources"] for provider in entry["providers"] for settings in provider.values()]
-    return {key["name"]: key["secret"] for settings in providers for key in settings.get("keys", [])}
-
-
 def with_keys(text: str, groups: Sequence[Group], secrets: Mapping[str, str]) -> str:
     """Return an EncryptionConfiguration that also reads these groups, and writes as before."""
     configuration = json.loads(text)
@@ -123,7 +117,7 @@ def add_keys(groups: Sequence[Group], secrets: Mapping[str, str], runner: Runner
     for group in groups:
         secret = encryption_at_rest.decoded(secrets.get(group["name"], "")) or b""
         if len(secret) not in encryption_at_rest.KEY_SIZES[group["kind"]]:
-            raise Refused(f"neither cluster_encryption_keys nor the archive has a key {group['name']} for {group['kind']}: name an archive of its time")
+            raise Refused(f"neither a control plane, cluster_encryption_keys nor the archive has a key {group['name']} for {group['kind']}: name an archive of its time")
     path = root / FILE[1:]
     before = text_of(path)
     wanted = with_keys(before, groups, secrets)

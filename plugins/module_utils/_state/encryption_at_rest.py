@@ -14,12 +14,17 @@ import binascii
 import hashlib
 import json
 from pathlib import Path
-from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict
+from typing import Any, Dict, Iterable, List, Mapping, Optional, Tuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_parser
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, API_SERVER_MANIFEST, flag
 
 FILE = f"/{API_SERVER_FILES}/encryption.json"
+# Every key that the file has had, since earlier snapshots need them. See encryption_keys.py.
+KEYRING = f"/{API_SERVER_FILES}/encryption-keys.json"
+# How the names of the keys begin that the collection generates, and the mark of one that is only planned.
+GENERATED, UNMADE = "generated-", "new"
 FILE_FLAG, RELOAD_FLAG = "encryption-provider-config", "encryption-provider-config-automatic-reload"
 IDENTITY, KMS = "identity", "kms"
 # The bytes that a key of each kind may have (pkg/apis/apiserver/validation/validation_encryption.go).
@@ -46,6 +51,8 @@ PLAIN = Provider(kind=IDENTITY, name="", mark="")
 
 
 class _OwnersFile(TypedDict, total=False):
+    keyring: List[List[str]]
+    """The name and the mark of each key in KEYRING, the oldest first."""
     own_layout: Layout
     """What is in the file that the flag names, if that is the owner's and can be understood."""
     host_path: str
@@ -72,6 +79,28 @@ def decoded(secret: str) -> Optional[bytes]:
 def mark(name: str, secret: str) -> str:
     """Return the mark of a key, 32 bits of a hash: too few to try guesses of a weak secret with."""
     return hashlib.sha256(name.encode() + b"\0" + (decoded(secret) or secret.encode())).hexdigest()[:8]
+
+
+def by_mark(keys: Iterable[Mapping[str, Any]]) -> Secrets:
+    """Return the secrets of keys that have `name` and `secret`."""
+    return {(str(key["name"]), mark(str(key["name"]), str(key["secret"]))): str(key["secret"]) for key in keys}
+
+
+def secrets_in(text: str) -> Secrets:
+    """Return the keys in the text of FILE or KEYRING; none if it is damaged."""
+    try:
+        document = json.loads(text)
+        settings = [one or {} for entry in document.get("resources", []) for provider in entry["providers"] for one in provider.values()]
+        return by_mark(key for one in (document, *settings) for key in one.get("keys", []))
+    except (ValueError, KeyError, TypeError, AttributeError):
+        return {}
+
+
+def is_as_planned(found: Optional[Layout], planned: Layout) -> bool:
+    """Tell whether a file has these providers, of which a key that was not generated yet has no mark."""
+    unmade = {one["name"] for providers in planned.values() for one in providers if one["mark"] == UNMADE}
+    marked = {resource: [{**one, "mark": UNMADE} if one["name"] in unmade else one for one in providers] for resource, providers in (found or {}).items()}
+    return found is not None and marked == planned
 
 
 def layout(configuration: Mapping[str, Any]) -> Layout:
@@ -134,6 +163,8 @@ def read(root: Path) -> EncryptionAtRest:
         # Somebody else has written it. No provider is one that anybody knows.
         found = {}
     encryption = EncryptionAtRest(flag=named, layout=found)
+    if keyring := secrets_in(text_if_readable(root / KEYRING.lstrip("/"))):
+        encryption["keyring"] = [list(key) for key in keyring]
     if on_host and on_host != named:
         encryption["host_path"] = on_host
     owners = root / (on_host or "").lstrip("/")

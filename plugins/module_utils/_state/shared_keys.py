@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, _to_be_signed, der_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import blocks, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import file_on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import KEYRING, file_on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, certificates_dir, located
 
 # What `kubeadm init phase upload-certs` hands to control planes that join (cmd/kubeadm/app/phases/copycerts/copycerts.go).
@@ -97,7 +97,7 @@ def encryption_file(root: Path) -> str | None:
 def read(root: Path) -> dict[str, str]:
     """Return the files by their usual paths, those that there are: the key of a CA may be kept elsewhere. Of a rotation, only what signs."""
     encryption = encryption_file(root)
-    paths = [*SHARED, *([encryption] if encryption else [])]
+    paths = [*SHARED, *([encryption] if encryption else []), KEYRING[1:]]
     files = {f"/{path}": located(root, path).read_text(encoding="utf-8") for path in paths if located(root, path).is_file()}
     return {**files, **{f"/{PKI}/{name}": text for name, text in public_files(root / certificates_dir(root)).items()}}
 

@@ -114,7 +114,7 @@ def _archive(facts: Facts, fault: Fault) -> str:
         return ""
     if ARCHIVE in facts.words:
         return str(facts.words[ARCHIVE])
-    # The inventory has that file too, and needs no further password.
+    # The keyring or the inventory has that file too, and needs no further password.
     newest = None if fault["name"] == ENCRYPTION_FILE else backups.newest_archive(facts)
     return newest.path if newest else ""
 
@@ -230,7 +230,7 @@ def _remedy(work: Work) -> str:
     if work.archived:
         parts.append(f"take {listed(dict.fromkeys(work.archived))} from the archive {work.archive} (an encrypted one needs its vault password)")
     if work.described:
-        parts.append(f"write {listed(work.described)} from the inventory")
+        parts.append(f"write {listed(work.described)} from the inventory{' or the keyring' * (ENCRYPTION_FILE in work.described)}")
     if "issued" in sources:
         parts.append(f"issue {listed(dict.fromkeys(fault['name'] for fault in work.faults if fault['source'] == 'issued'))} again")
     if "rendered" in sources:

@@ -56,10 +56,12 @@ def _remedy(facts: Facts, groups: Sequence[Group], lacking: Sequence[str], layou
             return f"bring back or repair {listed(unknown)} first, which may have the key; nothing is deleted until then", "", None
         cost = "the objects are lost, and finalizers do not run; their encrypted values stay in /var/lib/quorum.kubeadm/backups"
         return "delete the objects from etcd", cost, Step("lost_keys.yml", lacking, {"groups": groups, "deletes": lacking[0]})
-    if can_add and (name in facts.key_names or ARCHIVE in facts.words):
+    keepers = [host for host, found in facts.found.items() if any(kept == name for kept, _mark in found.get("encryption", {}).get("keyring", []))]
+    if can_add and (name in facts.key_names or keepers or ARCHIVE in facts.words):
         archive = wanted_of_archive(facts, str(facts.words[ARCHIVE]), [FILE]) if ARCHIVE in facts.words else {}
-        step = Step("lost_keys.yml", lacking, {"groups": groups, "archive": archive})
-        return f"give the API servers {name} from {archive.get('path', 'the inventory')}, for reading only", "no API server that runs is restarted", step
+        step = Step("lost_keys.yml", lacking, {"groups": groups, "archive": archive, "keepers": keepers[:1]})
+        source = archive.get("path", "the inventory" if name in facts.key_names else f"the keyring of {listed(keepers[:1])}")
+        return f"give the API servers {name} from {source}, for reading only", "no API server that runs is restarted", step
     if can_add:
         back = f"write {name} into cluster_encryption_keys, after the current key, or {NAME_ARCHIVE}"
     elif flags == {None}:

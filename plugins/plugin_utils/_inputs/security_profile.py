@@ -32,8 +32,6 @@ PROFILES: dict[str, dict[str, Any]] = {
     "hardened": {
         "audit_log": True,
         "kubelet_serving_certificates": True,
-        # The key is the user's: encryption_checks.py asks for it.
-        "encryption_provider": "secretbox",
         "authentication_config": {"anonymous": {"enabled": True, "conditions": [{"path": path} for path in (*HEALTH, CLUSTER_INFO)]}},
         "admission_config": {
             "plugins": [

@@ -32,6 +32,7 @@ Aspect = Literal[
     "encrypting",
     "volumes",
     "diagnosing",
+    "new key",
     "new settings",
     "new endpoint",
     "new certificates",

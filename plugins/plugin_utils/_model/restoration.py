@@ -46,6 +46,8 @@ class Snapshot(TypedDict):
     """What the cluster was; None where the file is etcd's data alone."""
     encryption: dict[str, str]
     """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
+    encryption_keys: NotRequired[list[tuple[str, str]]]
+    """The name and the mark of each key that a restore takes from an archive."""
     encrypted: NotRequired[Encrypted]
     """The keys that its objects name, for a file on a host."""
 

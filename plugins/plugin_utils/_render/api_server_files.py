@@ -18,6 +18,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RELOADED_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import API, DIRECTORY, PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
@@ -97,10 +98,11 @@ def _text(row: Row, fields: Mapping[str, Any], kubernetes_minor: int) -> str:
     return str(yaml.safe_dump({"apiVersion": version, "kind": row.kind, **fields}, sort_keys=False, width=120))
 
 
-def kubeadms_fields(inputs: ClusterInputs) -> dict[str, Any]:
+def kubeadms_fields(situation: Situation) -> dict[str, Any]:
     """The API server's part of kubeadm's ClusterConfiguration: flags and volumes."""
+    inputs = situation.inputs
     flags = {row.flag: PATHS[row.flag] for row in DOCUMENTS if row.fields(inputs)}
-    if is_described(inputs):
+    if is_described(situation):
         flags |= {encryption_at_rest.FILE_FLAG: encryption_at_rest.FILE, encryption_at_rest.RELOAD_FLAG: "true"}
     directories = {"api-server-files": DIRECTORY} if flags else {}
     if inputs.encryption_kms_socket:

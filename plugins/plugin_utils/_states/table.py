@@ -235,7 +235,7 @@ STATES = (
         findings.half_rotated_key,
         {
             "rotate_encryption_key": continues("rewrites the objects, and removes the old key"),
-            "site reconfigure": allowed("requires every key in use in the inventory, and gives a new control plane all of them"),
+            "site reconfigure": allowed("gives a new control plane all keys in use"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca upgrade": allowed("changes no key"),
             **REPLACING,
             **REPAIRING,

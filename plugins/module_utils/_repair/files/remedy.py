@@ -36,7 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import archived, formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, encryption_keys, node_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority, with_signer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
@@ -152,8 +152,10 @@ class Remedy:
         return [fault for fault in reader.ours(self._read()["faults"], self.etcd) if not sources or fault["source"] in sources]
 
     def write_described(self, paths: Sequence[str], files: Mapping[str, str]) -> None:
-        """Write the API server's documents that no peer has from the inventory."""
+        """Write the API server's documents that no peer has from the inventory, or from the keyring."""
         undo = "undo the changes of its encryption inputs"
+        if (kept := encryption_keys.last_written(self.root)) and backups.is_latest(encryption_at_rest.FILE, kept.encode()):
+            files = {**files, encryption_at_rest.FILE: kept}
         for path in paths:
             advice = "add -e repair_archive=PATH, an archive that has it" if path == encryption_at_rest.FILE else "put it back from a backup, and run again"
             if path not in files:

@@ -44,7 +44,7 @@ ETCD_ELECTION_TIMEOUT = 1000
 def check_static_pods(situation: Situation) -> Iterator[Problem]:
     """What keeps a component of the control plane from starting, for which kubeadm waits four minutes."""
     subject, config = "cluster_kubeadm_config", situation.inputs.kubeadm_config
-    own_fields = api_server_files.kubeadms_fields(situation.inputs)
+    own_fields = api_server_files.kubeadms_fields(situation)
     # They can give a pod volumes, and its probes another way.
     if situation.inputs.kubeadm_patches:
         return

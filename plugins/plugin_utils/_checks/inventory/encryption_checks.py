@@ -29,7 +29,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import commands_to_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
@@ -43,13 +42,6 @@ def check_encryption_inputs(situation: Situation) -> Iterator[Problem]:
     if {KEYS, PROVIDER, SOCKET} & situation.refused_inputs:
         return
     flags = [flag.get("name") for flag in (inputs.kubeadm_config.get("apiServer") or {}).get("extraArgs") or []]
-    encrypts = "encryption_provider" in PROFILES[inputs.security_profile] and inputs.encryption_provider not in (KMS, IDENTITY)
-    if encrypts and not encryption.is_described(inputs) and FILE_FLAG not in flags:
-        yield Problem(
-            "cluster_security_profile",
-            f"is {inputs.security_profile}, which encrypts Secrets in etcd, and {KEYS} has no key",
-            f"write a name and a secret from your vault there ({NEW_SECRET}), or {PROVIDER}: {IDENTITY}, which leaves them readable",
-        )
     if inputs.encryption_provider == KMS and not inputs.encryption_kms_socket:
         yield Problem(SOCKET, f"is not set, and {PROVIDER} is {KMS}", "write the path of the socket on the control planes, such as /run/kms/kms.sock")
     elif inputs.encryption_provider not in (KMS, IDENTITY):
@@ -60,21 +52,22 @@ def check_encryption_inputs(situation: Situation) -> Iterator[Problem]:
             size = len(decoded(key["secret"]) or b"")
             if size not in KEY_SIZES[inputs.encryption_provider]:
                 yield Problem(KEYS, f"the secret of {key['name']} has {size} bytes, and {inputs.encryption_provider} takes 32", NEW_SECRET)
-    if encryption.is_described(inputs) and FILE_FLAG in flags:
+    if encryption.is_given(inputs) and FILE_FLAG in flags:
         yield Problem("cluster_kubeadm_config", f"has the flag {FILE_FLAG}, which {KEYS} sets", "leave out one of them")
 
 
 def _is_known(provider: Provider, situation: Situation) -> bool:
-    """Whether the inventory has what decrypts."""
+    """Whether the run has what decrypts. Objects name their key, so the inventory must not use that name for another."""
     inputs = situation.inputs
     if provider["kind"] == KMS:
         return encryption.socket_of(provider) == inputs.encryption_kms_socket
     marks = {key["name"]: mark(key["name"], key["secret"]) for key in inputs.encryption_keys}
-    return provider["kind"] == IDENTITY or marks.get(provider["name"]) == provider["mark"]
+    is_held = (provider["name"], provider["mark"]) in encryption.known_keys(situation)
+    return provider["kind"] == IDENTITY or (is_held and marks.get(provider["name"], provider["mark"]) == provider["mark"])
 
 
 def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
-    """Keys that objects still need, and that the inventory does not have."""
+    """Keys that objects still need, and that neither the inventory, a control plane nor the archive has."""
     if {KEYS, SOCKET} & situation.refused_inputs:
         return
     lacking = [one for providers in encryption.needed(situation).values() for one in providers if not _is_known(one, situation)]
@@ -94,7 +87,7 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
             other = f"has another secret for {one['name']} than the one with which objects in etcd are encrypted"
             yield Problem(KEYS, other, f"give the new key a new name; {where}")
         else:
-            yield Problem(KEYS, f"lacks the key {one['name']}, with which objects in etcd are encrypted", f"add it after yours; {where}; {stop}")
+            yield Problem(KEYS, f"lacks the key {one['name']}, with which objects in etcd are encrypted", f"add it after yours; {where}")
 
 
 def _in_use(situation: Situation) -> dict[str, EncryptionAtRest]:
@@ -104,7 +97,7 @@ def _in_use(situation: Situation) -> dict[str, EncryptionAtRest]:
 
 def check_own_file(situation: Situation) -> Iterator[Problem]:
     """Control planes that encrypt by a file which somebody else has written: what is in it is not known."""
-    if not encryption.is_described(situation.inputs):
+    if not encryption.is_given(situation.inputs):
         return
     for host, found in _in_use(situation).items():
         if found["flag"] not in (None, FILE) or found["layout"] == {}:

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate, public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, encryption_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA, PKI
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import CHAIN, RESTORED, history, missing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
@@ -91,7 +91,8 @@ def snapshot_in(archive: Archive) -> Snapshot:
         ca_hash=archive.description["ca_hash"],
         ca_certificate=ca_certificate,
         cluster=cluster,  # type: ignore[typeddict-item]  # as module cluster_info returned it
-        encryption={name: text for name, text in files.items() if name.lstrip("/") not in RESTORED},
+        encryption={name: text for name, text in files.items() if name.lstrip("/") not in RESTORED and name != encryption_at_rest.KEYRING},
+        encryption_keys=list(encryption_keys.among(files)),
     )
 
 
@@ -163,12 +164,14 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
 
 
 def with_encryption(archived: Mapping[str, Any], described: Mapping[str, Any]) -> dict[str, Any]:
-    """An archive's ClusterConfiguration with the inventory's flag for encryption and its volumes, if those were edited into the manifests only."""
+    """An archive's ClusterConfiguration with the plan's flags for encryption and their volumes, if it has none: they were in the manifests only, or came later."""
     stored, own = archived.get("apiServer") or {}, described.get("apiServer") or {}
     flags, volumes = stored.get("extraArgs") or [], stored.get("extraVolumes") or []
     added = [flag for flag in own.get("extraArgs") or [] if flag["name"] == encryption_at_rest.FILE_FLAG]
     if not added or any(flag["name"] == encryption_at_rest.FILE_FLAG for flag in flags):
         return dict(archived)
+    reloads = [flag for flag in own["extraArgs"] if flag["name"] == encryption_at_rest.RELOAD_FLAG]
+    added += [flag for flag in reloads if all(flag["name"] != other["name"] for other in flags)]
     further = [one for one in own.get("extraVolumes") or [] if all(one[field] != other[field] for other in volumes for field in ("name", "mountPath"))]
     return {**archived, "apiServer": {**stored, "extraArgs": [*flags, *added], "extraVolumes": [*volumes, *further]}}
 

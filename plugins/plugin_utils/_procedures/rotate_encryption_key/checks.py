@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encr
 
 def check_rotation(situation: Situation) -> Iterator[Problem]:
     """Whether all API servers can be given another key: one that is left out could not read what the others write."""
-    if not encryption.is_described(situation.inputs) and not encryption.there(situation):
+    if not encryption.is_described(situation) and not encryption.there(situation):
         return
     members = [host for host in situation.control_planes if host.state != "clean"]
     for host in members:

@@ -17,12 +17,12 @@ EXTERNAL = (
     "etcd is external, so old values, plain or under an earlier key, were not erased from its files and still get into new snapshots. "
     'Its operator has to do that: see "Old values" in docs/configuration/encryption.md.'
 )
-SNAPSHOTS = "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys."
+SNAPSHOTS = "The control planes keep it for earlier snapshots."
 
 
 def todo(situation: Situation) -> list[str]:
     """All control planes and members of etcd, where one of them has something else than is described, or an earlier run was cut short."""
-    wanted, members, lease = described(situation.inputs), there(situation), situation.lease
+    wanted, members, lease = described(situation), there(situation), situation.lease
     cut_short = lease is not None and lease["procedure"] == NAME
     changes = any(made != wanted for made in members.values()) or cut_short or situation.said(REWRITE)
     return list(dict.fromkeys([*members, *erased_members(situation)])) if wanted and changes else []
@@ -30,7 +30,7 @@ def todo(situation: Situation) -> list[str]:
 
 def summary(situation: Situation) -> list[str]:
     """What changes, as it is said before anything does."""
-    wanted = described(situation.inputs) if todo(situation) else {}
+    wanted = described(situation) if todo(situation) else {}
     there_is = united(list(there(situation).values()))
     lines = [
         f"Plan: encrypt {resource} by {said(_of(wanted, resource)) or 'nothing'}; until now: {said(_of(there_is, resource)) or 'nothing'}."
@@ -55,13 +55,14 @@ def _old_values(situation: Situation) -> list[str]:
 
 def closing(situation: Situation) -> list[str]:
     """What is left to do for a person at the end of a rotation."""
-    inputs, wanted = situation.inputs, described(situation.inputs)
+    inputs, wanted = situation.inputs, described(situation)
     flags = [host.found["encryption"]["flag"] for host in situation.control_planes if host.found]
     if owners := [path for path in flags if path and path != FILE]:
         return [f"Nothing was rotated: the API servers encrypt with {listed(owners)}, which {PREFIX}encryption_keys does not describe."]
     if not any(said(providers) for providers in wanted.values()):
         given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
-        left = [f"Delete {listed(given)} from the inventory, and run `ansible-playbook quorum.kubeadm.reconfigure`."] if given else []
+        then = f"Delete {listed(given)} from the inventory, and run" if given else "Run"
+        left = [f"{then} `ansible-playbook quorum.kubeadm.reconfigure`."] if wanted else []
         return ["Done: nothing in etcd is encrypted.", *left]
     used = {(one["name"], one["mark"]) for providers in wanted.values() for one in providers}
     old = [key["name"] for key in inputs.encryption_keys if (key["name"], mark(key["name"], key["secret"])) not in used]

@@ -14,7 +14,7 @@ ROTATE_ENCRYPTION_KEY = Procedure(
     name=plan.NAME,
     playbook="quorum.kubeadm.rotate_encryption_key",
     # A worker that is down must not keep a leaked key in use.
-    aspects=WALKS - {"walking"} | {"encrypting"},
+    aspects=WALKS - {"walking"} | {"encrypting", "new key"},
     walks=True,
     stops_proxy=False,
     stops_api_server=lambda situation, host: host.host in erased_members(situation),

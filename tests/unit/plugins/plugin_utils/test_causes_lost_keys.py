@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import secrets_in
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.lost_keys import DELETE, diagnose, surveyor
@@ -93,7 +94,7 @@ def test_a_key_that_comes_back_only_reads(resource: str, expected: list[str]) ->
     text = lost_keys.with_keys(configuration("new", resource=resource), GROUPS[:1], {"old": SECRET})
     assert [one["name"] for one in encryption_at_rest.readers("secrets", encryption_at_rest.layout_in(text))] == expected
     assert lost_keys.with_keys(text, GROUPS[:1], {}) == text
-    assert lost_keys.secrets_in(text) == {"new": SECRET, "old": SECRET}
+    assert {name: secret for (name, _mark), secret in secrets_in(text).items()} == {"new": SECRET, "old": SECRET}
 
 
 class Host:

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_keys import among
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
@@ -184,8 +185,7 @@ OLD_VALUES = [
 def test_what_is_left_to_do_is_said_at_the_end() -> None:
     assert rotation(secrets("old", "identity"), inputs=keys(NEW, OLD))["closing"] == [
         "Done: secrets are encrypted by secretbox new.",
-        "Delete old from cluster_encryption_keys: nothing in etcd needs it. "
-        "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys.",
+        "Delete old from cluster_encryption_keys: nothing in etcd needs it. The control planes keep it for earlier snapshots.",
         *OLD_VALUES,
     ]
     assert rotation(secrets("old", "identity"), inputs=keys(OLD, provider="identity"))["closing"] == [
@@ -242,7 +242,8 @@ def test_a_new_cluster_encrypts_from_the_beginning() -> None:
     assert {"name": "encryption-provider-config", "value": FILE} in server["extraArgs"]
     assert {"name": "encryption-provider-config-automatic-reload", "value": "true"} in server["extraArgs"]
     assert server["extraVolumes"][0]["hostPath"] == FILE.rpartition("/")[0]
-    assert first(plan()) == {} and "extraVolumes" not in plan()["kubeadm"]["cluster_configuration"]["apiServer"]
+    off = plan(inputs=keys(provider="identity"))
+    assert first(off) == {} and "extraVolumes" not in off["kubeadm"]["cluster_configuration"]["apiServer"]
 
 
 def test_a_control_plane_that_joins_gets_what_the_others_have() -> None:
@@ -256,13 +257,14 @@ def test_a_living_cluster_begins_with_a_file_that_encrypts_nothing() -> None:
 
 
 def test_the_file_of_an_encryption_that_was_switched_off_goes() -> None:
-    made = plan(found=encrypting(PLAIN), cluster=CLUSTER, procedure="reconfigure")
+    made = plan(found=encrypting(PLAIN), cluster=CLUSTER, procedure="reconfigure", inputs=keys(provider="identity"))
     assert made["encryption"]["unused"] and first(made) == {}
     assert not plan(found=encrypting(None), cluster=CLUSTER, procedure="reconfigure")["encryption"]["unused"]
 
 
 def archive(path: str, made: Layout, *given: dict[str, str]) -> Snapshot:
-    return Snapshot(**{**SNAPSHOT, "encryption": {path: next(files(made, given))["content"]}})
+    texts = {path: next(files(made, given))["content"]}
+    return Snapshot(**{**SNAPSHOT, "encryption": texts, "encryption_keys": list(among(texts))})
 
 
 @pytest.mark.parametrize("path", [FILE, "/etc/kubernetes/encryption.yaml"])
@@ -270,6 +272,9 @@ def test_a_cluster_is_restored_with_the_keys_of_its_snapshot(path: str) -> None:
     snapshot = archive(path, secrets("aescbc old", "identity"), OLD)
     made = restored({**DEAD, **WORKING}, snapshot, inputs=keys(NEW, OLD))
     assert first(made) == dict.fromkeys(CONTROL_PLANES, secrets("new", "aescbc old", "identity"))
+    if path == FILE:
+        assert first(restored({**DEAD, **WORKING}, snapshot, inputs=keys(NEW))) == first(made)
+        return
     with pytest.raises(Refused, match=f"lacks the key old, .*; add it after yours; `tar -xf {SNAPSHOT['path']} files{path}`"):
         restored({**DEAD, **WORKING}, snapshot, inputs=keys(NEW))
 
@@ -316,14 +321,10 @@ def test_an_old_key_may_be_shorter_than_the_new_provider_wants() -> None:
 
 
 @pytest.mark.parametrize("procedure", ["site", "reconfigure", "rotate_encryption_key"])
-def test_a_key_that_objects_need_must_stay_in_the_inventory(procedure: str) -> None:
+def test_a_key_may_leave_the_inventory_but_not_lend_its_name(procedure: str) -> None:
     given: dict[str, Any] = {"found": encrypting(secrets("old", "identity")), "cluster": CLUSTER, "procedure": procedure}
-    where = f"{FILE} on cp1, cp2 and cp3 has it"
-    stop = "also set cluster_encryption_provider: identity, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for inputs in (keys(NEW), {}):
-        text = refused(**given, inputs=inputs)
-        assert "cluster_encryption_keys: lacks the key old, with which objects in etcd are encrypted; add it after yours" in text
-        assert where in text and stop in text
+        assert plan(**given, inputs=inputs)["encryption"]["readable"]["cp1"]["secrets"][0] == by("old")[0]
     other = {"name": "old", "secret": NEW["secret"]}
     assert "has another secret for old than the one with which objects in etcd are encrypted" in refused(**given, inputs=keys(other))
 

@@ -1,0 +1,50 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether Secrets are encrypted in etcd. Which key a cluster gets without inputs, _render/encryption.py decides."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, PLAIN, Layout, readers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection, off, on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
+
+NAME = "encrypted Secrets"
+COST = "whoever reads etcd's files or a snapshot reads all Secrets"
+ROTATE = "`ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+
+
+def _afterwards(situation: Situation) -> list[Layout]:
+    """What each API server reads when the run has ended; nothing of a file of the owner's that is not known."""
+    procedure = situation.request.procedure
+    if "new key" in procedure.aspects and (wanted := encryption.described(situation)):
+        return [wanted]
+    if situation.course.initialise and procedure.gives_steps:
+        return [encryption.first_file(situation.hosts[situation.course.primary], situation)]
+    members = [host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"]
+    return [(found["layout"] or {}) if found["flag"] == FILE else found.get("own_layout", {}) for found in members]
+
+
+def protections(situation: Situation) -> Iterator[Protection]:
+    inputs, layouts = situation.inputs, _afterwards(situation)
+    writers = [(readers("secrets", made) or [PLAIN])[0] for made in layouts]
+    encrypts = bool(writers) and PLAIN not in writers
+    if encryption.is_owners(situation):
+        if encrypts or not any(layouts):
+            yield on(NAME, "as your own EncryptionConfiguration says")
+        else:
+            yield off(NAME, f"{COST}: put a key first for `secrets` in your own EncryptionConfiguration")
+    elif encrypts:
+        key = "your KMS" if writers[0]["kind"] == KMS else f"the key {writers[0]['name']}, which is on the control planes and in every archive"
+        has_earlier = any(one not in (writers[0], PLAIN) for made in layouts for one in readers("secrets", made))
+        yield on(NAME, f"by {key}" + (f"; an earlier key is still in use until you run {ROTATE}" if has_earlier else ""))
+    elif inputs.encryption_provider == IDENTITY:
+        yield off(NAME, f"{COST}: delete `cluster_encryption_provider: {IDENTITY}`")
+    elif "secrets" not in inputs.encryption_resources:
+        yield off(NAME, f"{COST}: add `secrets` to cluster_encryption_resources")
+    else:
+        is_ready = (layouts and all(layouts)) or ("new settings" in situation.request.procedure.aspects and encryption.described(situation))
+        yield off(NAME, f"{COST}: run {'' if is_ready else '`ansible-playbook quorum.kubeadm.reconfigure`, and then '}{ROTATE}")
