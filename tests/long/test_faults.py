@@ -90,8 +90,6 @@ def prepare(cluster, drawn, register, vault, archives):
         register.writing.clear()
         cluster.run("snapshot", vault, cluster_snapshot_directory=archives)
         return Command("restore", (vault, "-e", f"restore={max(archives.glob('*.tar'))}", "-e", f"restore_over={repair.name(cluster)}"))
-    if drawn.procedure == "rotate_encryption_key" and "cluster_encryption_keys" not in before:
-        cluster.run("reconfigure", cluster_measure=False)
     return Command(drawn.procedure)
 
 

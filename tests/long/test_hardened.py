@@ -24,6 +24,7 @@ from harness.waiting import meanwhile, wait_for
 NODES = (*CONTROL_PLANES, W1, W2)
 FIRST, SECOND, NEW = ({"name": name, "secret": base64.b64encode(os.urandom(32)).decode()} for name in ("first", "second", "new"))
 HARDENED = {"cluster_security_profile": "hardened", "cluster_encryption_keys": [FIRST]}
+UNENCRYPTED = {"cluster_encryption_provider": "identity"}
 FROM_THE_START = {**HARDENED, "cluster_encryption_keys": [NEW], "cluster_statistics_password": "seen-by-nobody"}
 # For Python and for grep. The third is a bootstrap token.
 SECRET = NEW["secret"].replace("+", r"\+") + r"|seen-by-nobody|\b[a-z0-9]{6}\.[a-z0-9]{16}\b|PRIVATE KEY-----($|[^*])|client-key-data: L"
@@ -123,14 +124,12 @@ def files_with_the_planted_value(node):
     return node.shell(f"grep -rla {PLANTED} /var/lib/etcd/member || true").split()
 
 
-@pytest.mark.needs(nodes=NODES, reusable=True)
+@pytest.mark.needs(UNENCRYPTED, nodes=NODES, reusable=True)
 def test_a_cluster_in_use_gets_the_profile_and_encryption(cluster):
     write_early_secret()
     client.kubectl("create", "secret", "generic", "planted", f"--from-literal=word={PLANTED}")
     client.kubectl("delete", "secret", "planted")
     assert audit(cluster)
-    cluster.inventory.describe({"cluster_security_profile": "hardened"})
-    cluster.refuses("reconfigure").says("cluster_security_profile: .*hardened.* cluster_encryption_keys")
 
     cluster.inventory.describe(HARDENED)
     assert_no_request_lost(cluster.run("reconfigure"))
@@ -165,7 +164,7 @@ def test_users_log_in_and_then_all_is_switched_off(cluster):
     assert b"kept" in stored["default/late"]
     assert [name for name, value in stored.items() if value.startswith(b"k8s:enc")] == []
 
-    cluster.inventory.describe({})
+    cluster.inventory.describe(UNENCRYPTED)
     assert_no_request_lost(cluster.run("reconfigure"))
     assert [node for node in CONTROL_PLANES if node.exists("/etc/kubernetes/api-server/encryption.json")] == []
     assert_converged(cluster, NODES)
@@ -196,16 +195,13 @@ def test_a_killed_change_of_the_key_is_completed_and_nodes_join_late(cluster):
 
 
 @pytest.mark.needs(HARDENED, nodes=NODES, built=False)
-def test_an_archive_needs_the_key_of_its_time(cluster, vault, tmp_path):
+def test_an_archive_brings_the_key_of_its_time(cluster, vault, tmp_path):
     build_with_users(cluster)
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path)
     (archive,) = tmp_path.glob("*.tar")
     cluster.inventory.update(cluster_encryption_keys=[SECOND, FIRST])
     cluster.run("rotate_encryption_key")
     cluster.inventory.update(cluster_encryption_keys=[SECOND])
-    cluster.refuses("restore", vault, restore=archive, restore_over="kubernetes").says("cluster_encryption_keys: .*key first")
-
-    cluster.inventory.update(cluster_encryption_keys=[SECOND, FIRST])
     cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
     assert base64.b64decode(client.get("secret", "early")["data"]["word"]) == b"kept"
     cluster.run("rotate_encryption_key")

@@ -48,6 +48,7 @@ SECRETS = (PASSWORD, KEY, base64.b64encode(f"lab:{PASSWORD}".encode()).decode())
 CHOSEN = {DESTINATION[1:]: ("owner", False), OWN_FILE[1:]: ("node", True), "run/cni-podnet": ("pod network", False)}
 # A feature that has written nothing would pass unseen.
 EXPECTED = """
+    etc/kubernetes/api-server/encryption-keys.json
     etc/kubernetes/api-server/encryption.json etc/kubernetes/quorum.kubeadm/patches/* etc/company/token var/log/kubernetes/audit/audit.log
     etc/haproxy/kubernetes-statistics.pem etc/keepalived/keepalived.conf etc/quorum-kubeadm.nft
     etc/containerd/proxy.env etc/containerd/certs.d/*/hosts.toml etc/apt/apt.conf.d/99quorum-kubeadm-proxy
