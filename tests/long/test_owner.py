@@ -22,6 +22,7 @@ MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 CONFIG = "/etc/containerd/config.toml"
 BACKUP = f"/var/lib/quorum.kubeadm/backups{CONFIG}"
 # Nobody answers at the issuer's address, which keeps no API server from being ready.
+UNENCRYPTED = {"cluster_encryption_provider": "identity"}
 FLAGS = ["--encryption-provider-config=/etc/kubernetes/enc/enc.yaml", "--oidc-issuer-url=https://localhost:9/issuer", "--oidc-client-id=kubernetes"]
 
 
@@ -92,7 +93,7 @@ def printed_lines(run):
     return blocks
 
 
-@pytest.mark.needs(PREVIOUS)
+@pytest.mark.needs({**PREVIOUS, **UNENCRYPTED})
 def test_settings_made_by_hand_survive_an_upgrade(cluster):
     move_root(W2)
     key = base64.b64encode(os.urandom(32)).decode()
@@ -106,7 +107,7 @@ def test_settings_made_by_hand_survive_an_upgrade(cluster):
     before = untouched_by_a_refusal()
     cluster.refuses("site").says("would lose settings", "^  root: /var/lib/cdata$")
     cluster.refuses("reconfigure").says("would lose settings", "name: encryption-provider-config$")
-    cluster.inventory.describe({})
+    cluster.inventory.describe(UNENCRYPTED)
     refusal = cluster.refuses("upgrade").says("would lose settings")
     assert refusal.lines(re.escape(key)) == []
     assert untouched_by_a_refusal() == before

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -13,17 +14,26 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG, RELOAD_FLAG, UNMADE, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, node, plan
-from .test_encryption import NEW, OLD, PLAIN, archive, by, encrypting, first, keys, rotation, secrets
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, node, request
+from .test_encryption import NEW, OLD, PLAIN, archive, by, encrypting, first, keys, secrets
 from .test_restoration import DEAD, SNAPSHOT, WORKING, restored
 
 NOW = datetime(2027, 1, 8, 13, 0, 5, tzinfo=timezone.utc)
 FIRST, SECOND = "generated-20260101-000000", "generated-20260601-000000"
 HAS_FIRST = secrets(FIRST, "identity")
 OWN = {"extraArgs": [{"name": FILE_FLAG, "value": "/etc/a/b"}], "extraVolumes": [{"name": "a", "hostPath": "/etc/a", "mountPath": "/etc/a"}]}
+
+
+def plan(**differs: Any) -> Plan:
+    return make_plan(replace(request(**differs), now=NOW))
+
+
+def rotation(there: Layout, inputs: dict[str, Any]) -> Plan:
+    return plan(found=encrypting(there), cluster=CLUSTER, procedure="rotate_encryption_key", inputs=inputs)
 
 
 def unmade(kind: str = "secretbox") -> list[Provider]:
@@ -40,7 +50,7 @@ def is_protected(made: Plan) -> bool:
 
 @pytest.mark.parametrize("inputs", [{}, keys(), {"cluster_security_profile": "hardened"}])
 def test_a_new_cluster_gets_a_key(inputs: dict[str, Any]) -> None:
-    made = plan(now=NOW, inputs=inputs)
+    made = plan(inputs=inputs)
     assert first(made) == dict.fromkeys(CONTROL_PLANES, {"secrets": unmade()})
     assert has_flag(made) and is_protected(made) and made["encryption"]["holders"] == ["cp1"]
 
@@ -75,7 +85,7 @@ def test_other_playbooks_keep_what_the_cluster_has(procedure: str, there: Layout
 def test_reconfigure_and_a_rotation_encrypt_an_existing_cluster() -> None:
     made = plan(found=encrypting(None), cluster=CLUSTER, procedure="reconfigure")
     assert first(made) == dict.fromkeys(CONTROL_PLANES, PLAIN) and has_flag(made) and not is_protected(made)
-    made = rotation(PLAIN, inputs={}, now=NOW)
+    made = rotation(PLAIN, inputs={})
     assert made["encryption"]["readable"]["cp2"] == {"secrets": unmade()[::-1]}
     assert made["encryption"]["described"] == {"secrets": unmade()} and is_protected(made)
 
@@ -97,8 +107,8 @@ def test_a_lost_file_is_not_replaced_by_one_without_its_key() -> None:
 
 def test_a_rotation_keeps_provider_and_resources_unless_they_are_set() -> None:
     there = dict.fromkeys(["secrets", "configmaps"], by("aescbc old", "identity"))
-    assert rotation(there, inputs={}, now=NOW)["encryption"]["described"] == dict.fromkeys(there, unmade("aescbc"))
-    assert rotation(there, inputs=keys(provider="secretbox", resources=["secrets"]), now=NOW)["encryption"]["described"] == {"secrets": unmade()}
+    assert rotation(there, inputs={})["encryption"]["described"] == dict.fromkeys(there, unmade("aescbc"))
+    assert rotation(there, inputs=keys(provider="secretbox", resources=["secrets"]))["encryption"]["described"] == {"secrets": unmade()}
 
 
 @pytest.mark.parametrize("there", [[HAS_FIRST, secrets(FIRST, SECOND, "identity")], [secrets(SECOND, FIRST, "identity")], [secrets(SECOND, "identity")]])
@@ -110,7 +120,7 @@ def test_a_killed_rotation_continues_with_its_key(there: list[Layout]) -> None:
 
 def test_a_rotation_that_was_killed_before_its_first_step_still_brings_a_new_key() -> None:
     lease = {**LEASE, "procedure": "rotate_encryption_key", "run": "", "steps": []}
-    made = plan(found=encrypting(HAS_FIRST), cluster={**CLUSTER, "lease": lease}, procedure="rotate_encryption_key", now=NOW)
+    made = plan(found=encrypting(HAS_FIRST), cluster={**CLUSTER, "lease": lease}, procedure="rotate_encryption_key")
     assert made["encryption"]["described"] == {"secrets": unmade()}
 
 

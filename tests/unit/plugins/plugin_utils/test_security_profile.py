@@ -31,8 +31,8 @@ def documents(made: Plan) -> dict[str, Any]:
     return {file["path"]: yaml.safe_load(file["content"]) for file in made["nodes"]["cp2"]["files"]}
 
 
-def test_without_inputs_api_servers_read_nothing_more() -> None:
-    made = plan()
+def test_without_encryption_api_servers_read_nothing_more() -> None:
+    made = plan(inputs={"cluster_encryption_provider": "identity"})
     assert documents(made) == {} and made["summary"][-1].startswith("  endpoint")
     assert set(flags(made)) == {flag["name"] for flag in LEAVING} and "extraVolumes" not in made["kubeadm"]["cluster_configuration"]["apiServer"]
 
@@ -51,7 +51,7 @@ def test_a_flag_of_the_users_may_name_a_file_in_that_directory() -> None:
     egress = {"apiServer": {"extraArgs": [{"name": "egress-selector-config-file", "value": "/etc/kubernetes/api-server/egress.yaml"}]}}
     assert plan(inputs={"cluster_audit_log": True, "cluster_kubeadm_config": egress})
     with pytest.raises(Refused, match="the pod does not see /etc/kubernetes/api-server/egress.yaml"):
-        plan(inputs={"cluster_kubeadm_config": egress})
+        plan(inputs={"cluster_kubeadm_config": egress, "cluster_encryption_provider": "identity"})
 
 
 def test_an_audit_log_with_the_users_policy_and_rotation() -> None:
@@ -142,12 +142,10 @@ def test_a_hardened_cluster() -> None:
     assert allowed == ["/livez", "/readyz", "/healthz", "/api/v1/namespaces/kube-public/configmaps/cluster-info"]
 
 
-def test_the_key_is_the_users() -> None:
+def test_the_profile_needs_no_key() -> None:
     without = {"cluster_security_profile": "hardened"}
-    with pytest.raises(Refused, match="cluster_security_profile: is hardened, .* cluster_encryption_keys has no key; write a name and a secret from"):
-        plan(inputs=without)
-    made = plan(inputs={**without, "cluster_encryption_provider": "identity"})
-    assert "encryption-provider-config" not in flags(made) and "overrides the security profile hardened in cluster_encryption_provider" in made["summary"][-1]
+    assert "encryption-provider-config" in flags(plan(inputs=without))
+    assert "encryption-provider-config" not in flags(plan(inputs={**without, "cluster_encryption_provider": "identity"}))
     own = [{"name": "encryption-provider-config", "value": "/etc/kubernetes/api-server/own.yaml"}]
     assert plan(inputs={**without, "cluster_kubeadm_config": {"apiServer": {"extraArgs": own}}})
 
