@@ -28,7 +28,7 @@ def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, found: list[str]) -> An
     plan["order"]["etcd"] = ["n91"]
     plan["encryption"] = {
         **dict.fromkeys(["written", "described"], PLAIN),
-        **{"readable": {"n90": PLAIN}, "resources": ["secrets"], "retired": [], "encrypts": True, "members": ["n91"]},
+        **{"readable": {"n90": PLAIN}, "resources": ["secrets"], "retired": [], "encrypts": True, "members": ["n91"], "new_key": "", "holders": ["n90"]},
     }
     hosts["all"]["vars"]["walk"]["visits"]["workers"] = []
     hosts |= {"workers": {}, "control_planes": {"hosts": {"n90": None}}, "etcd": {"hosts": {"n91": None}}}
