@@ -11,7 +11,6 @@ from dataclasses import fields
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import REQUIRES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import indexed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -23,7 +22,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import MEANT, differs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import is_chart
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_packages import has_packages
 
@@ -67,10 +65,6 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
     "cluster_pod_network: cilium or flannel": (
         lambda situation: is_chart(situation.inputs),
         "pod_network_version pod_network_values pod_network_chart pod_network_image_registry",
-    ),
-    "cluster_encryption_keys": (
-        lambda situation: encryption.is_described(situation.inputs) or situation.inputs.encryption_provider == IDENTITY,
-        "encryption_resources encryption_provider",
     ),
     "cluster_audit_log: true": (lambda situation: situation.inputs.audit_log, "audit_policy"),
     "cluster_install_source: bundle": (lambda situation: situation.uses_bundle or has_packages(situation.bundle_path(situation.version)), "bundle_path"),
