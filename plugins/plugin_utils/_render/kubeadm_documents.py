@@ -72,7 +72,7 @@ def with_local_etcd(situation: Situation) -> Document:
         },
         "apiServer": {
             "certSANs": list(dict.fromkeys([*endpoint, *inputs.extra_sans])),
-            **merged({"extraArgs": flags}, api_server_files.kubeadms_fields(inputs)),
+            **merged({"extraArgs": flags}, api_server_files.kubeadms_fields(situation)),
         },
         **({"controllerManager": {"extraArgs": chain}} if chain else {}),
         **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
