@@ -99,7 +99,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "visits": {node: {"name": node, "serving": f"s{node[1:]}", "proxies": [f"s{node[1:]}"], **common} for node in nodes},
         "leaving": dict.fromkeys(nodes, {"dead": False, "address": "192.0.2.11"}),
         "upgrade": {"nodes": dict.fromkeys(nodes, {"mode": "node"}), "own_etcd": True, "snapshot": "before"},
-        "encryption": {"readable": dict.fromkeys(nodes, {}), "written": {}, "described": {}, "unused": ["/etc/key"]},
+        "encryption": {"readable": dict.fromkeys(nodes, {}), "written": {}, "described": {}, "unused": ["/etc/key"], "new_key": "", "holders": ["primary"]},
         "kubeadm": dict.fromkeys(["cluster_configuration", "kubelet_configuration", "kube_proxy_configuration"], {}),
         "kubelet_certificates": {"requested": True},
         "containerd": {"source": "repository", "version": "", "preferred_version": "", "systemd_cgroup": True},
@@ -127,6 +127,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "changes": {"shared": []},
         "change": {"labels": {}, "taints": [], "absent_taints": [], "components": [], "certificate": False},
         "files": NODE["files"],
+        "file_paths": [],
     }
     others = dict.fromkeys(["primary", *(f"s{number}" for number in numbers)])
     return {"all": {"vars": variables, "hosts": others}, "workers": {"children": {"visited_workers": {"hosts": dict.fromkeys(nodes)}}}}

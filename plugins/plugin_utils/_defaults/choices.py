@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import balancer, endpoint_name, kubelets, node_loss, upkeep, version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import balancer, encryption, endpoint_name, kubelets, node_loss, upkeep, version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -24,6 +24,7 @@ class Subject(NamedTuple):
 
 # Each subject sees the choices of those before it.
 SUBJECTS: tuple[Subject, ...] = (
+    Subject(protections=encryption.protections),
     Subject(version.choose),
     Subject(endpoint_name.choose),
     Subject(balancer.choose, balancer.protections),

@@ -265,7 +265,7 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     encryption_keys: list[dict[str, str]] = option(
         [],
         "Keys for encryption at rest, a list of `name` and `secret` (32 random bytes in base64). The first key encrypts; the others only decrypt. Keep them "
-        "in a vault. Not set: no encryption.",
+        "in a vault. Not set: a key that the collection generates, and keeps on the control planes and in archives.",
         check=_encryption_keys,
         example='[{name: first, secret: "{{ vault_encryption_key }}"}]',
         effective=ROTATED,
@@ -273,14 +273,19 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     encryption_provider: str = option(
         "secretbox",
         "Provider for encryption at rest. `aesgcm` requires a new key at least every 200000 writes. `kms` uses a KMS v2 plugin on each control plane. "
-        "`identity` turns encryption off, and uses the keys only to decrypt.",
+        "`identity` turns encryption off, and uses the keys only to decrypt. Without this input and without keys, an existing cluster keeps its provider.",
         choices=(*KEY_SIZES, KMS, IDENTITY),
         effective=ROTATED,
     )
     encryption_kms_socket: str = option(
         "", "Socket of the KMS plugin on the control planes. It must exist before an API server starts.", check=_socket_path, effective=ROTATED
     )
-    encryption_resources: list[str] = option(["secrets"], "Resources to encrypt.", check=_encrypted_resources, effective=ROTATED)
+    encryption_resources: list[str] = option(
+        ["secrets"],
+        "Resources to encrypt. Without this input and without keys, an existing cluster keeps its own.",
+        check=_encrypted_resources,
+        effective=ROTATED,
+    )
     ignore_preflight_errors: list[str] = option(
         [], "kubeadm preflight checks whose errors are reported as warnings.", check=_preflight_errors, effective=RUN, example="[NumCPU, Mem]"
     )

@@ -106,12 +106,14 @@ def _encryption(host: str, facts: Facts, description: Description) -> None:
         raise RefusedAdoption(Problem(host, f"{encryption_at_rest.FILE} is not the JSON that the collection writes", "restore it from a backup")) from None
     keys = [key for entry in resources for provider in entry["providers"] for settings in provider.values() for key in (settings or {}).get("keys", [])]
     sockets = [encryption.socket_of(one) for providers in layout.values() for one in providers if one["kind"] == encryption_at_rest.KMS]
-    description.set(
-        encryption_keys=list({key["name"]: key for key in keys}.values()),
-        encryption_provider=writer["kind"],
-        encryption_kms_socket=next(iter(sockets), None),
-        encryption_resources=list(layout),
-    )
+    # Generated keys stay on the control planes, and a file without any key is the first step to one.
+    if sockets or (keys and not writer["name"].startswith(encryption_at_rest.GENERATED)):
+        description.set(
+            encryption_keys=list({key["name"]: key for key in keys if not key["name"].startswith(encryption_at_rest.GENERATED)}.values()),
+            encryption_provider=writer["kind"],
+            encryption_kms_socket=next(iter(sockets), None),
+            encryption_resources=list(layout),
+        )
     description.note("described", "encryption at rest", f"{', '.join(layout)}, by {writer['kind']}")
 
 
