@@ -144,7 +144,7 @@ plan:
         - What follows from the type of the endpoint, C(port), C(host_port), the name and the port, C(balanced), whether an
           external load balancer serves it, C(floating), whether one of the proxies has that address at
           a time, and C(mover), what moves it between them, V(keepalived) or nothing.
-        - If the load balancer asks the health reporters, C(balancer) has its C(host), C(port) and C(wait).
+        - With health reporters behind a load balancer, C(balancer) has its C(host), C(port) and C(wait), and C(observed) unless it is declared to ask them.
       type: dict
     balancer:
       description:
@@ -348,7 +348,7 @@ plan:
       description: C(router_id) and C(state_file), the file by which keepalived is told how HAProxy is.
       type: dict
     containerd:
-      description: C(source), C(version), empty where any will do that is there, and C(systemd_cgroup).
+      description: C(source), C(version), empty where any will do that is there, C(preferred_version) for a first installation, and C(systemd_cgroup).
       type: dict
     http_proxy:
       description:

@@ -320,6 +320,11 @@ node:
           P(quorum.kubeadm.kubelet_certificates#role), empty where there is none.
       type: dict
       sample: {requested: true, required: true, approver: active}
+    reporter_asked:
+      description: Whether something checks the host's health reporter at intervals.
+      returned: if it is true
+      type: bool
+      version_added: 0.25.0
     orderly_shutdown:
       description: Whether the service of the role P(quorum.kubeadm.orderly_shutdown#role) is installed.
       type: bool
@@ -623,6 +628,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import left_elsewhere
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import read_serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.health_requests import is_reporter_asked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
@@ -938,6 +944,7 @@ def node(
         "packages_interrupted": is_interrupted(root),
         "firewall": firewall.left(root),
         "own_proxies": own_proxies(root),
+        **({"reporter_asked": True} if is_reporter_asked(root) else {}),
         **({"proxy_authorities": trusted} if (trusted := text_if_readable(root / "etc/haproxy/kubernetes-ca.crt")) else {}),
         **({"forwarder": forwarder, "forwarder_rules": has_rules(runner)} if (forwarder := read_forwarder(root)) else {}),
         "expiring_keys": keys.result(),

@@ -129,6 +129,7 @@ STORED = {
     "boot": (
         Stored("run/quorum.kubeadm.bytecode", "[compiled modules](../design/bytecode-cache.md)", "a few MB a version"),
         Stored("run/quorum.kubeadm*.lock run/quorum.kubeadm.listener.* run/quorum.kubeadm.etcdutl run/quorum.kubeadm.rules", "locks and work files"),
+        Stored("run/quorum-api-health.asked", "until when the health reporter expects its next check"),
         Stored("run/quorum-drill", "records of the drill", "the drills since the boot"),
         Stored("run/helm-*", "Helm's values and logins, while it runs", "one for each killed run", secret=True),
         Stored("run/containerd", "state of containers", "the node's pods", secret=True),

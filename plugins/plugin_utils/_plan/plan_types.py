@@ -36,7 +36,7 @@ class Endpoint(TypedDict):
     floating: bool
     mover: Mover
     balancer: NotRequired[dict[str, Any]]
-    """`host`, `port` and `wait` of a load balancer that asks the health reporters."""
+    """`host`, `port` and `wait` of a load balancer that may ask the health reporters; `observed` unless the owner has said that it does."""
 
 
 class Balancer(TypedDict):
@@ -137,6 +137,8 @@ class ContainerRuntime(TypedDict):
 
     source: str
     version: str
+    preferred_version: str
+    """For a first installation, if the repository has it."""
     systemd_cgroup: bool
 
 

@@ -314,6 +314,13 @@ def test_machine_with_nothing_installed(node: Node) -> None:
     assert (found["kubelet"]["version"], found["kubeadm"], found["state"]) == (None, {"version": None, "package": None}, "clean")
 
 
+def test_whether_the_health_reporter_is_asked(node: Node) -> None:
+    root = lay_out(a_machine(node("clean")), {"run/quorum-api-health.asked": "0\n"})
+    assert "reporter_asked" not in node_info.node(False, answering(), root)
+    lay_out(root, {"run/quorum-api-health.asked": "999999999999\n"})
+    assert node_info.node(False, answering(), root)["reporter_asked"] is True
+
+
 def test_whose_haproxy_it_is(node: Node) -> None:
     """That of a package has its configuration in the same place."""
     root = lay_out(a_machine(node("clean")), {"etc/haproxy/haproxy.cfg": "global\n"})
