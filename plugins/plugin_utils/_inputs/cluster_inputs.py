@@ -87,7 +87,11 @@ class IdentityInputs:
 
     name: str = option("kubernetes", "Name of the cluster in kubeconfigs.", check=_word, effective=ONCE)
     kubernetes_version: str = option(
-        DEFAULT_KUBERNETES_VERSION, "Exact version of Kubernetes.", check=_kubernetes_version, spelling=without_v, effective=UPGRADED
+        DEFAULT_KUBERNETES_VERSION,
+        "Exact version of Kubernetes. Not set: an existing cluster keeps its version. The default is for a new cluster, and for `bundle`.",
+        check=_kubernetes_version,
+        spelling=without_v,
+        effective=UPGRADED,
     )
     upgrade_path: list[str] = option(
         [],

@@ -17,9 +17,11 @@ from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import moved
 
+from .test_change_endpoint import OTHER_VIP, ours, single
 from .test_cluster_plan import CLUSTER, at, images, living, plan, request
+from .test_restoration import DEAD, restored
+from .test_restore_named import taken_with, workers_at
 
 DEFAULT, VIP = "api.kubeadm.internal", "198.18.64.10"
 LEFT_OUT: dict[str, Any] = dict.fromkeys(["cluster_endpoint_name", "cluster_kubernetes_version", "cluster_statistics_password"])
@@ -66,10 +68,19 @@ def test_the_hosts_tell_the_name_and_the_version_of_a_cluster_that_does_not_answ
 
 
 @pytest.mark.parametrize(("used", "wanted"), [(None, "api.lab.test:16443"), ("new.lab.test:16443", "new.lab.test:16443")])
-def test_a_restore_takes_the_name_of_surviving_hosts_or_of_the_snapshot(used: str | None, wanted: str) -> None:
-    asked = request(inputs=LEFT_OUT, found=using(used) if used else None, cluster=CLUSTER)
-    restored = moved(asked, asked.found).cluster
-    assert restored and restored["endpoint"] == wanted
+def test_a_restore_takes_the_snapshots_version_and_the_name_that_was_in_use(used: str | None, wanted: str) -> None:
+    snapshot = taken_with("api.lab.test:16443")
+    snapshot["cluster"]["version"] = "1.37.1"
+    workers = {host: facts | {"kubelet": {"version": "1.37.1"}} if used else facts for host, facts in workers_at(used).items()}
+    configuration = restored(DEAD | workers, snapshot, inputs=LEFT_OUT)["kubeadm"]["cluster_configuration"]
+    assert (configuration["controlPlaneEndpoint"], configuration["kubernetesVersion"]) == (wanted, "v1.37.1")
+
+
+@pytest.mark.parametrize(("cluster", "name", "server"), [(single, DEFAULT, f"{OTHER_VIP}:16443"), (ours, "api.lab.test", "")])
+def test_a_change_of_the_endpoint_keeps_a_name_or_gives_the_first(cluster: Any, name: str, server: str) -> None:
+    made = cluster().plan(LEFT_OUT | {"cluster_endpoint_address": OTHER_VIP})
+    assert (made["endpoint"]["host_port"], made["fetch_kubeconfig_server"]) == (f"{name}:16443", server)
+    assert OTHER_VIP in made["change_endpoint"]["hosts"]["cp1"]["added_names"]
 
 
 @pytest.mark.parametrize(
