@@ -170,7 +170,7 @@ def described(situation: Situation) -> Layout:
         key = _writer((found["encryption"]["layout"] if found else None) or {})
         key = key if key and key["kind"] in KEY_SIZES else None
         return _by_key(key or _new_key({}, situation), {}, situation) if key or _can_begin(situation) else {}
-    if "new key" in procedure.aspects:
+    if present and "new key" in procedure.aspects:
         return _by_key(_new_key(present, situation), present, situation)
     if not present and "new settings" in procedure.aspects and _can_begin(situation) and all(host.in_run for host in situation.control_planes):
         # First all API servers read the file. Then a rotation gives them a key.

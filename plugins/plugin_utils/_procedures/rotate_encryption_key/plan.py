@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KMS, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -59,6 +59,8 @@ def closing(situation: Situation) -> list[str]:
     flags = [host.found["encryption"]["flag"] for host in situation.control_planes if host.found]
     if owners := [path for path in flags if path and path != FILE]:
         return [f"Nothing was rotated: the API servers encrypt with {listed(owners)}, which {PREFIX}encryption_keys does not describe."]
+    if not wanted and inputs.encryption_provider != IDENTITY:
+        return ["Nothing was rotated: Secrets are not encrypted yet. Run `ansible-playbook quorum.kubeadm.reconfigure`, and then this playbook again."]
     if not any(said(providers) for providers in wanted.values()):
         given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
         then = f"Delete {listed(given)} from the inventory, and run" if given else "Run"

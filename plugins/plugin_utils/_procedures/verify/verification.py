@@ -209,8 +209,8 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
     _encryption: [
         Line(
             "API servers encrypt as it is described",
-            fails="an API server does not use the inventory's keys and provider",
-            only_if="the inventory configures encryption",
+            fails="an API server has other keys than the others or the inventory, or has not loaded them",
+            only_if="the API servers have the collection's encryption configuration",
         ),
     ],
     _node_loss: [Line("What a lost node costs", warns="it is more than `cluster_node_loss_budget`", only_if="a control plane answers")],

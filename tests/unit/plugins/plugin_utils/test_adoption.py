@@ -348,7 +348,7 @@ def test_what_the_collection_has_rendered_is_rendered_again():
     facts = captured()
     store(facts, **configuration)
     put(facts, "cp1", API_SERVER, yaml.safe_dump({"command": [f"--{flag['name']}={flag['value']}" for flag in configuration["apiServer"]["extraArgs"]]}))
-    for file in [*api_server_files.files(situation.inputs), *encryption.files(encryption.described(situation.inputs), keys)]:
+    for file in [*api_server_files.files(situation.inputs), *encryption.files(encryption.described(situation), keys)]:
         put(facts, "cp1", file["path"], file["content"])
     for found in facts.found.values():
         found["kubelet"]["has_node_ip"] = True

@@ -397,7 +397,7 @@ def test_a_new_cluster() -> None:
         "marks": [],
         "patches": [],
         "files": [],
-        "encryption": {},
+        "encryption": made["encryption"]["described"],
         "init_configuration": {
             "nodeRegistration": {"name": "cp2", "kubeletExtraArgs": [{"name": "node-ip", "value": "198.18.64.12"}]},
             "localAPIEndpoint": {"advertiseAddress": "198.18.64.12", "bindPort": 6443},
@@ -1653,6 +1653,7 @@ def test_the_users_fields_go_to_kubeadm() -> None:
                 "encryptionAlgorithm": "ECDSA-P256",
             },
             "cluster_etcd_election_timeout": 500,
+            "cluster_encryption_provider": "identity",
         },
         hosts={
             "cp1": {"cluster_kubeadm_node_config": {"nodeRegistration": {"taints": []}, "timeouts": {"kubeletHealthCheck": "5m0s"}}},
@@ -1689,7 +1690,7 @@ def test_the_users_fields_go_to_kubeadm() -> None:
 
 def test_our_flag_gives_way_to_the_users_of_the_same_name() -> None:
     delay = {"name": "shutdown-delay-duration", "value": "20s"}
-    made = plan(inputs={"cluster_kubeadm_config": {"apiServer": {"extraArgs": [delay]}}})
+    made = plan(inputs={"cluster_kubeadm_config": {"apiServer": {"extraArgs": [delay]}}, "cluster_encryption_provider": "identity"})
     assert made["kubeadm"]["cluster_configuration"]["apiServer"]["extraArgs"] == [LEAVING[1], delay]
 
 

@@ -437,4 +437,4 @@ def test_each_resource_has_a_kms_of_its_own_name() -> None:
 
 
 def test_the_request_is_one_of_the_procedures() -> None:
-    assert make_plan(request(found=living(), cluster=CLUSTER, procedure="rotate_encryption_key", inputs=keys(provider="identity")))["todo"] == []
+    assert make_plan(request(found=living(), cluster=CLUSTER, procedure="rotate_encryption_key"))["todo"] == []

@@ -86,7 +86,10 @@ def with_cri_o(world):
 def test_a_cluster_without_an_endpoint_keeps_kubeadms_defaults(procedure):
     made = plan(**by_hand(), procedure=procedure)
     configuration = made["kubeadm"]["cluster_configuration"]
-    assert "controlPlaneEndpoint" not in configuration and configuration["apiServer"] == {"certSANs": [], "extraArgs": []}
+    flags = ["encryption-provider-config", "encryption-provider-config-automatic-reload"] if procedure == "reconfigure" else []
+    assert "controlPlaneEndpoint" not in configuration and configuration["apiServer"]["certSANs"] == []
+    assert [flag["name"] for flag in configuration["apiServer"]["extraArgs"]] == flags
+    assert set(configuration["apiServer"]) == {"certSANs", "extraArgs", *(["extraVolumes"] if flags else [])}
     assert (made["endpoint"]["host_port"], made["inputs"]["endpoint_name"]) == ("198.18.64.11:6443", "198.18.64.11")
     assert made["clients"] == {"w1": "198.18.64.11", "w2": "198.18.64.11"}
     assert made["unnamed"] == made["reporters"] == made["nodes"]["w1"]["hosts_entries"] == []

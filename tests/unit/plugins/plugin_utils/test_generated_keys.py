@@ -90,6 +90,11 @@ def test_reconfigure_and_a_rotation_encrypt_an_existing_cluster() -> None:
     assert made["encryption"]["described"] == {"secrets": unmade()} and is_protected(made)
 
 
+def test_a_rotation_before_reconfigure_does_nothing_and_says_what_comes_first() -> None:
+    made = plan(found=encrypting(None), cluster=CLUSTER, procedure="rotate_encryption_key")
+    assert made["todo"] == [] and "quorum.kubeadm.reconfigure" in made["closing"][0] and not is_protected(made)
+
+
 def test_reconfigure_begins_only_with_all_control_planes_and_no_file_of_the_owner() -> None:
     assert not has_flag(plan(found=encrypting(None), cluster=CLUSTER, procedure="reconfigure", run=["cp1", "w1"]))
     found = encrypting(None)
