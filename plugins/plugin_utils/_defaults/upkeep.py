@@ -47,12 +47,11 @@ def _archive_directory(situation: Situation) -> str:
     parent = os.path.join(data if os.path.isabs(data) else os.path.expanduser("~/.local/share"), "quorum.kubeadm", "snapshots")
     former = sorted(lineage(ca, found)) if os.path.isdir(parent) else []
     places = [os.path.join(parent, f"{situation.inputs.name}-{short_hash(one)}") for one in (ca or "", *former)]
-    return next(filter(os.path.isdir, places), places[0] if situation.request.procedure.name == "snapshot" else "")
+    return next(filter(os.path.isdir, places), places[0] if "snapshot_encrypt" in situation.request.procedure.words else "")
 
 
 def choose(situation: Situation) -> dict[str, Any]:
     return {
-        **{"snapshot_schedule": "hourly", "renewal_schedule": "daily", "snapshot_keep": None, "snapshot_destination_keep": None},
         **({"snapshot_schedule": ""} if _has_foreign_etcd(situation) else {}),
         **({"renewal_schedule": ""} if _has_external_ca(situation) else {}),
         "snapshot_directory": _archive_directory(situation),

@@ -61,6 +61,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
     _kubernetes_versions,
     _names_or_addresses,
     _namespace,
+    _or_off,
     _positive,
     _preflight_errors,
     _subnets,
@@ -143,24 +144,31 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     )
     snapshot_directory: str = option(
         "",
-        "Directory on the controller for the archives that `snapshot` writes.",
+        "Directory on the controller for the archives that `snapshot` writes. Not set: one for each cluster in `~/.local/share/quorum.kubeadm/snapshots`.",
         check=_controller_path,
         convert=_expanded,
         example="/srv/snapshots",
     )
-    snapshot_keep: int = option(7, "Number of snapshots to keep: archives on the controller, and scheduled snapshots on each control plane.", check=_positive)
+    snapshot_keep: int | None = option(
+        None,
+        "Number of snapshots to keep: archives on the controller, and scheduled snapshots on each control plane. Not set: seven archives; of scheduled "
+        "snapshots, the newest twelve and one a day for a week, in at most a tenth of the disk.",
+        check=_positive,
+    )
     renewal_schedule: str = option(
-        "",
-        "When a timer on each host renews the certificates that are due, as a systemd calendar expression such as `daily`; see "
-        "`docs/operations/unattended-renewal.md`. Not set: only playbooks renew them.",
+        "daily",
+        "When a timer on each host renews the certificates that are due, as a systemd calendar expression; see `docs/operations/unattended-renewal.md`. "
+        "With `off`, and by default without the CA's key, there is no timer.",
         check=_calendar,
+        spelling=_or_off,
         example="daily",
     )
     snapshot_schedule: str = option(
-        "",
-        "Schedule of etcd snapshots, as a systemd calendar expression such as `hourly`. The control planes take them one at a time and store them locally, "
-        "mode 0600. They contain only etcd's data. Not set: no scheduled snapshots.",
+        "hourly",
+        "Schedule of etcd snapshots, as a systemd calendar expression. The hosts of etcd take them one at a time and store them locally, mode 0600. With "
+        "`off`, and by default with an external etcd, there are none.",
         check=_calendar,
+        spelling=_or_off,
         example="daily",
     )
     snapshot_destination: str = option(
@@ -170,7 +178,11 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
         check=upload_checks.destination_faults,
         example="s3://backups/production",
     )
-    snapshot_destination_keep: int = option(30, "Number of archives to keep at the destination. With 0, none is deleted.", check=upload_checks.keep_faults)
+    snapshot_destination_keep: int | None = option(
+        None,
+        "Number of archives to keep at the destination. With 0, none is deleted. Not set: the newest 30, and one a day for 30 days.",
+        check=upload_checks.keep_faults,
+    )
     snapshot_recipients: list[str] = option(
         [], "Public age keys for which uploaded archives are encrypted. Any one of their secret keys opens an archive.", check=upload_checks.recipient_faults
     )

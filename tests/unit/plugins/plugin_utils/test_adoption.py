@@ -547,13 +547,13 @@ def test_kernel_settings_calico_and_snapshots(facts):
         )
     for path, kind in ((paths.SNAPSHOT_TIMER, "timer"), (paths.SNAPSHOT_SERVICE, "service")):
         put(
-            facts, "cp1", path, configured("etcd_snapshots", f"etcd-snapshots.{kind}.j2", etcd_snapshots_schedule="hourly", etcd_snapshots_keep=3, role_path="")
+            facts, "cp1", path, configured("etcd_snapshots", f"etcd-snapshots.{kind}.j2", etcd_snapshots_schedule="daily", etcd_snapshots_keep=3, role_path="")
         )
     facts.cluster["addons"]["calico-node"] = "quay.io/calico/node:v3.33.0"
     facts.cluster["calico_pools"] = [{"name": "default-ipv4-ippool", "cidr": "10.244.0.0/16", "ipip": "Always", "vxlan": "Never"}]
     names = ("kernel_modules", "sysctls", "pod_network", "calico_version", "calico_encapsulation", "snapshot_schedule", "snapshot_keep")
     shared = drafted(facts).shared
-    assert [shared.get(name) for name in names] == [modules[:3], {"vm.swappiness": "5"}, None, "3.33.0", "ipip", "hourly", 3]
+    assert [shared.get(name) for name in names] == [modules[:3], {"vm.swappiness": "5"}, None, "3.33.0", "ipip", "daily", 3]
     uploads = {"destination": "s3://backups", "keep": 5, "recipients": [RECIPIENT], "s3": {**S3, "env_auth": False}}
     put(facts, "cp1", paths.UPLOAD_SETTINGS, json.dumps(uploads))
     shared = drafted(facts).shared

@@ -59,6 +59,7 @@ INPUTS: dict[str, Any] = {
 
 # The flags by which an API server leaves in order.
 LEAVING = [{"name": "shutdown-delay-duration", "value": "5s"}, {"name": "shutdown-watch-termination-grace-period", "value": "10s"}]
+DEFRAGMENTING = {"name": "bootstrap-defrag-threshold-megabytes", "value": "100"}
 
 
 def node(host: str, **differs: Any) -> dict[str, Any]:
@@ -434,6 +435,7 @@ def test_a_new_cluster() -> None:
             "imageRepository": "registry.k8s.io",
             "networking": {"dnsDomain": "cluster.local", "podSubnet": "10.244.0.0/16", "serviceSubnet": "10.96.0.0/12"},
             "apiServer": {"certSANs": ["api.lab.test", "198.18.64.10"], "extraArgs": LEAVING},
+            "etcd": {"local": {"dataDir": "/var/lib/etcd", "extraArgs": [DEFRAGMENTING]}},
         },
         "kubelet_configuration": {"cgroupDriver": "systemd"},
         "kube_proxy_configuration": {},
@@ -1675,7 +1677,7 @@ def test_the_users_fields_go_to_kubeadm() -> None:
     }
     assert configuration["etcd"]["local"] == {
         "dataDir": "/var/lib/etcd",
-        "extraArgs": [{"name": "election-timeout", "value": "500"}, {"name": "quota-backend-bytes", "value": "8589934592"}],
+        "extraArgs": [{"name": "election-timeout", "value": "500"}, DEFRAGMENTING, {"name": "quota-backend-bytes", "value": "8589934592"}],
     }
     assert configuration["encryptionAlgorithm"] == "ECDSA-P256" and configuration["networking"]["podSubnet"] == "10.244.0.0/16"
     init = made["nodes"]["cp1"]["init_configuration"]
@@ -1697,7 +1699,7 @@ def test_our_flag_gives_way_to_the_users_of_the_same_name() -> None:
 def test_etcd_always_has_its_directory() -> None:
     """kubeadm refuses etcd.local without dataDir."""
     made = plan(inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.7.0-0"}}}})
-    assert made["kubeadm"]["cluster_configuration"]["etcd"] == {"local": {"dataDir": "/var/lib/etcd", "imageTag": "3.7.0-0"}}
+    assert made["kubeadm"]["cluster_configuration"]["etcd"] == {"local": {"dataDir": "/var/lib/etcd", "imageTag": "3.7.0-0", "extraArgs": [DEFRAGMENTING]}}
 
 
 def test_a_kubelet_of_its_own() -> None:
@@ -1740,7 +1742,7 @@ def test_files_are_no_part_of_the_plan(tmp_path: Path) -> None:
 def test_a_sooner_election() -> None:
     made = plan(inputs={"cluster_etcd_election_timeout": 600})
     assert made["kubeadm"]["cluster_configuration"]["etcd"] == {
-        "local": {"dataDir": "/var/lib/etcd", "extraArgs": [{"name": "election-timeout", "value": "600"}]}
+        "local": {"dataDir": "/var/lib/etcd", "extraArgs": [{"name": "election-timeout", "value": "600"}, DEFRAGMENTING]}
     }
 
 

@@ -319,7 +319,8 @@ def test_another_certificates_directory():
     assert "write certificatesDir: /etc/kubernetes/ssl into it" in refusal(world, inputs=DESCRIBED, procedure="verify")
     assert plan(**world)["nodes"]["w1"]["join_configuration"]["caCertPath"] == "/etc/kubernetes/ssl/ca.crt"
     world["found"]["cp1"]["certificates_dir"] = "/etc/kubernetes/ssl"
-    assert "make that a link to /etc/kubernetes/ssl" in refusal(world, inputs=world["inputs"] | {"cluster_snapshot_schedule": "daily"})
+    assert "make that a link to /etc/kubernetes/ssl" in refusal(world, inputs=world["inputs"] | {"cluster_kubelet_serving_certificates": True})
+    assert plan(**world)["inputs"]["snapshot_schedule"] == "hourly"
 
 
 def test_a_kube_proxy_that_was_deleted_stays_away():

@@ -98,7 +98,10 @@ def test_a_new_etcd_begins_with_one_member_and_the_api_servers_get_all():
     assert joining(made) == [("etcd1", [], False), ("etcd2", [url("etcd1")], False), ("etcd3", [url("etcd1"), url("etcd2")], False)]
     assert made["kubeadm"]["cluster_configuration"]["etcd"]["external"]["endpoints"] == list(map(url, THREE))
     assert "local" not in made["kubeadm"]["cluster_configuration"]["etcd"]
-    assert made["etcd_hosts"]["etcd2"]["cluster_configuration"]["etcd"]["local"]["extraArgs"] == [{"name": "election-timeout", "value": "600"}]
+    assert made["etcd_hosts"]["etcd2"]["cluster_configuration"]["etcd"]["local"]["extraArgs"] == [
+        {"name": "election-timeout", "value": "600"},
+        {"name": "bootstrap-defrag-threshold-megabytes", "value": "100"},
+    ]
     assert (made["etcd"]["authority"], made["etcd"]["needing_authority"]) == ("cp1", ["cp2", "cp3"])
     assert list(made["nodes"]) == list(SIX)
     assert not any(one["runs_etcd"] for one in made["nodes"].values())

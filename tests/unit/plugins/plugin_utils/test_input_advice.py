@@ -33,7 +33,7 @@ def advice(name, value):
         ),
         ("vrrp_advert_interval", "100ms", "the unit is milliseconds: write 100"),
         ("drain_timeout", "3 months", "write a whole number of seconds"),
-        ("snapshot_keep", "7d", "write a whole number"),
+        ("snapshot_keep", "7d", "write a whole number, or null for the default"),
     ],
 )
 def test_a_duration_is_converted_in_the_advice(name, value, expected):

@@ -290,7 +290,7 @@ def test_an_archive_is_encrypted_unless_somebody_says_no(tmp_path: Path, word: o
     assert make_plan(request(**asked, vault=False, words={"snapshot_encrypt": word}))
     with pytest.raises(Refused, match="this run: has no vault password"):
         make_plan(request(**asked, vault=False))
-    for directory, wrong in ((None, "is not set"), ("/proc/snapshots", "/proc/snapshots cannot be written"), (__file__, f"{__file__} is not a directory")):
+    for directory, wrong in (("", "is empty"), ("/proc/snapshots", "/proc/snapshots cannot be written"), (__file__, f"{__file__} is not a directory")):
         with pytest.raises(Refused, match=f"cluster_snapshot_directory: {wrong}"):
             make_plan(request(**{**asked, "inputs": {"cluster_snapshot_directory": directory}}))
 

@@ -54,7 +54,7 @@ def test_a_new_cluster_has_all_but_a_backup_elsewhere() -> None:
     assert flags(made["kubeadm"]["cluster_configuration"]) == flags(elsewhere.plan()["etcd_hosts"]["etcd1"]["cluster_configuration"]) == ON
 
 
-@pytest.mark.parametrize("value", [""])
+@pytest.mark.parametrize("value", [False, "off", ""])
 def test_the_timers_are_turned_off(value: object) -> None:
     made = plan(inputs={"cluster_snapshot_schedule": value, "cluster_renewal_schedule": value})
     assert (made["inputs"]["snapshot_schedule"], made["inputs"]["renewal_schedule"], state(made, BACKUPS), state(made, RENEWAL)) == ("", "", False, False)
