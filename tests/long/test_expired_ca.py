@@ -38,6 +38,8 @@ def cluster(lab, bare_cluster, tmp_path):
         lab.build(bare_cluster, Needs({}, NODES, built=False))
         company, end = authorities.Company(tmp_path), datetime.now(timezone.utc) + LIFE
         lab.inventory.update(cluster_certificate_authorities={name: short_lived(company, name, end) for name in authorities.FILES})
+        # The timer would record a failure, which is not the subject here.
+        lab.inventory.update(cluster_renewal_schedule="off")
         bare_cluster.run("site")
         client.wait_for_pods()
         rotation.remember(end=end.timestamp())

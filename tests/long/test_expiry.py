@@ -19,7 +19,8 @@ MINUTES = 5
 SHORT_LIVED = {"cluster_kubeadm_config": {"controllerManager": {"extraArgs": [{"name": "cluster-signing-duration", "value": f"{MINUTES}m"}]}}}
 
 
-@pytest.mark.needs(SHORT_LIVED, nodes=NODES)
+# The timer would renew them first.
+@pytest.mark.needs({**SHORT_LIVED, "cluster_renewal_schedule": "off"}, nodes=NODES)
 def test_expired_certificates_are_recognised_and_renewed(cluster):
     # A plan refuses an inventory that gives kubeadm's certificates this lifetime, since the cluster would end with them.
     arguments = json.dumps({"renew": "all", "cluster_configuration": {"certificateValidityPeriod": f"{MINUTES}m"}})

@@ -83,7 +83,7 @@ def test_an_existing_cluster_gets_the_timers_by_site(procedure: str, value: str 
 def test_verify_fails_for_a_missing_timer_only_if_no_warning_names_it(off: tuple[str, ...], marks: list[bool]) -> None:
     world = healthy()
     world.plan["inputs"] |= {"snapshot_schedule": "hourly", "renewal_schedule": "daily"}
-    world.plan.update(protections=[{"name": name, "is_on": False} for name in off], etcd_hosts={}, kubeadm={"cluster_configuration": {}})
+    world.plan.update(protections=[{"name": name, "is_on": False, "text": ""} for name in off], etcd_hosts={}, kubeadm={"cluster_configuration": {}})
     for found in world.found.values():
         found["snapshots"] = {"scheduled": False, "failed": False, "last": None}
         found["renewal"] = {"installed": False, "problem": "the timer is not set up", "configuration": {}}
