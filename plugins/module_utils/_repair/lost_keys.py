@@ -117,7 +117,7 @@ def add_keys(groups: Sequence[Group], secrets: Mapping[str, str], runner: Runner
     for group in groups:
         secret = encryption_at_rest.decoded(secrets.get(group["name"], "")) or b""
         if len(secret) not in encryption_at_rest.KEY_SIZES[group["kind"]]:
-            raise Refused(f"neither a control plane, cluster_encryption_keys nor the archive has a key {group['name']} for {group['kind']}: name an archive of its time")
+            raise Refused(f"neither a keyring, the inventory nor the archive has a key {group['name']} for {group['kind']}: name an archive of its time")
     path = root / FILE[1:]
     before = text_of(path)
     wanted = with_keys(before, groups, secrets)

@@ -28,6 +28,12 @@ def _afterwards(situation: Situation) -> list[Layout]:
     return [(found["layout"] or {}) if found["flag"] == FILE else found.get("own_layout", {}) for found in members]
 
 
+def _restores_plain(situation: Situation) -> bool:
+    """Whether the run restores a snapshot that may be from before the encryption."""
+    snapshot = situation.request.restoration.snapshot if situation.request.restoration else None
+    return snapshot is not None and not (snapshot.get("encryption_keys") or "secrets" in snapshot.get("encrypted", {}))
+
+
 def protections(situation: Situation) -> Iterator[Protection]:
     inputs, layouts = situation.inputs, _afterwards(situation)
     writers = [(readers("secrets", made) or [PLAIN])[0] for made in layouts]
@@ -40,7 +46,8 @@ def protections(situation: Situation) -> Iterator[Protection]:
     elif encrypts:
         key = "your KMS" if writers[0]["kind"] == KMS else f"the key {writers[0]['name']}, which is on the control planes and in every archive"
         has_earlier = any(one not in (writers[0], PLAIN) for made in layouts for one in readers("secrets", made))
-        yield on(NAME, f"by {key}" + (f"; an earlier key is still in use until you run {ROTATE}" if has_earlier else ""))
+        is_mixed = has_earlier or _restores_plain(situation)
+        yield on(NAME, f"by {key}" + (f"; older Secrets stay as they were stored until you run {ROTATE}" if is_mixed else ""))
     elif inputs.encryption_provider == IDENTITY:
         yield off(NAME, f"{COST}: delete `cluster_encryption_provider: {IDENTITY}`")
     elif "secrets" not in inputs.encryption_resources:

@@ -164,7 +164,7 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
 
 
 def with_encryption(archived: Mapping[str, Any], described: Mapping[str, Any]) -> dict[str, Any]:
-    """An archive's ClusterConfiguration with the plan's flags for encryption and their volumes, if it has none: they were in the manifests only, or came later."""
+    """An archive's ClusterConfiguration with the plan's flags and volumes for encryption, if those were in the manifests only, or came later."""
     stored, own = archived.get("apiServer") or {}, described.get("apiServer") or {}
     flags, volumes = stored.get("extraArgs") or [], stored.get("extraVolumes") or []
     added = [flag for flag in own.get("extraArgs") or [] if flag["name"] == encryption_at_rest.FILE_FLAG]

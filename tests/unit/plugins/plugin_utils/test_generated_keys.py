@@ -157,6 +157,12 @@ def test_a_snapshot_from_before_a_rotation_gets_the_retired_key() -> None:
     assert first(made) == dict.fromkeys(CONTROL_PLANES, secrets(SECOND, FIRST, "identity")) and "cp2" in made["encryption"]["holders"]
 
 
+def test_a_snapshot_from_before_the_encryption_leaves_it_on_and_asks_for_a_rotation() -> None:
+    made = restored({**DEAD, **WORKING, "cp2": node("cp2", encryption={"flag": None, "layout": HAS_FIRST})}, SNAPSHOT)
+    assert first(made) == dict.fromkeys(CONTROL_PLANES, HAS_FIRST) and has_flag(made)
+    assert any("rotate_encryption_key" in one["text"] for one in made["protections"])
+
+
 def test_an_archive_from_before_the_encryption_gets_both_flags() -> None:
     flags = with_encryption({}, plan()["kubeadm"]["cluster_configuration"])["apiServer"]["extraArgs"]
     assert [flag["name"] for flag in flags] == [FILE_FLAG, RELOAD_FLAG]
