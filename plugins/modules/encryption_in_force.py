@@ -62,7 +62,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, is_as_planned, read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, read, with_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, last_words
 
@@ -77,7 +77,7 @@ def why_not(root: Path, layout: Optional[Layout]) -> Optional[str]:
     file = found["flag"]
     if file is None or server is None:
         return "the API server has no flag --encryption-provider-config"
-    if layout is not None and (file != FILE or not is_as_planned(found["layout"], layout)):
+    if layout is not None and (file != FILE or found["layout"] != with_marks(layout, found["layout"])):
         return f"{file} has other keys, or the same ones in another order"
     try:
         if has_read(root, server, [root / file.lstrip("/")]):

@@ -55,7 +55,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import stored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, read, with_marks
 
 SHOWN = 10
 RECOVERY = "Run `ansible-playbook quorum.kubeadm.repair`, which gives the key back or deletes the objects"
@@ -69,7 +69,7 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
     """Return the number of objects, or raise Refused."""
     there = read(root)
     before = (there["layout"] if there["flag"] == FILE else there.get("own_layout")) or {}
-    after = layout_in((root / params["file"].lstrip("/")).read_text(encoding="utf-8")) if params["file"] else params["layout"]
+    after = layout_in((root / params["file"].lstrip("/")).read_text(encoding="utf-8")) if params["file"] else with_marks(params["layout"], before)
     try:
         found = stored_objects.examine(*stored_objects.read_objects(root), before, after)
     except (EtcdError, OSError) as error:
@@ -83,7 +83,7 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
         raise Refused(f"the API server lacks the key of objects that etcd stores with {_named(found.unreadable)}. Do not restart it. {RECOVERY}")
     if found.needed:
         advice = (
-            "Keep the key in the inventory, and run quorum.kubeadm.rotate_encryption_key again. If the API does not list an object, first install its "
+            "Run quorum.kubeadm.rotate_encryption_key again. If the API does not list an object, first install its "
             "CustomResourceDefinition again, or delete its key from etcd (docs/operations/etcd.md#run-etcdctl)"
             if there["flag"] == FILE
             else "Keep that provider in the file, after the one that is to write, until `kubectl get RESOURCE -A -o json | kubectl replace -f -` has succeeded"

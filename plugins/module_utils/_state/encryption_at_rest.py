@@ -96,11 +96,14 @@ def secrets_in(text: str) -> Secrets:
         return {}
 
 
-def is_as_planned(found: Optional[Layout], planned: Layout) -> bool:
-    """Tell whether a file has these providers, of which a key that was not generated yet has no mark."""
-    unmade = {one["name"] for providers in planned.values() for one in providers if one["mark"] == UNMADE}
-    marked = {resource: [{**one, "mark": UNMADE} if one["name"] in unmade else one for one in providers] for resource, providers in (found or {}).items()}
-    return found is not None and marked == planned
+def with_marks(planned: Layout, found: Optional[Layout]) -> Layout:
+    """Return a planned layout in which a key that was generated since has the mark that it has in a file."""
+    marks = {one["name"]: one["mark"] for providers in (found or {}).values() for one in providers}
+
+    def marked(one: Provider) -> Provider:
+        return Provider(kind=one["kind"], name=one["name"], mark=marks.get(one["name"], UNMADE)) if one["mark"] == UNMADE else one
+
+    return {resource: [marked(one) for one in providers] for resource, providers in planned.items()}
 
 
 def layout(configuration: Mapping[str, Any]) -> Layout:

@@ -46,7 +46,7 @@ def test_all_control_planes_get_one_key(tmp_path: Path) -> None:
     assert [len(base64.b64decode(secret)) for secret in encryption_keys.held(other).values()] == [32]
     assert {(other / path[1:]).stat().st_mode & 0o777 for path in (FILE, KEYRING)} == {0o600}
     found = encryption_at_rest.read(other)["layout"]
-    assert encryption_at_rest.is_as_planned(found, by("a")) and not encryption_at_rest.is_as_planned(found, by("a", "12345678"))
+    assert encryption_at_rest.with_marks(by("a"), found) == found != encryption_at_rest.with_marks(by("a", "12345678"), found)
 
 
 def test_check_mode_writes_nothing(tmp_path: Path) -> None:

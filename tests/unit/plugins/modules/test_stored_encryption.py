@@ -73,7 +73,9 @@ def test_every_etcd_of_the_api_server_is_read_and_an_empty_one_proves_nothing(tm
     flags = (f"encryption-provider-config={FILE}", "etcd-prefix=own/", "etcd-servers-overrides=/secrets#https://other:2379")
     lay_out(tmp_path, {API_SERVER_MANIFEST: manifest(*flags), FILE[1:]: text, "copy.yaml": text, "etc/kubernetes/pki/etcd/ca.crt": "ca.crt"})
     assert stored_encryption.check({"file": "/copy.yaml"}, pytest.fail, tmp_path) == 2
-    with pytest.raises(Refused, match="stores with secretbox key: /own/secrets/gone/left. Keep the key"):
+    # The plan of the run that generates a key does not have its mark.
+    assert stored_encryption.check({"file": None, "layout": {"secrets": [{"kind": "secretbox", "name": "key", "mark": "new"}]}}, pytest.fail, tmp_path) == 2
+    with pytest.raises(Refused, match="stores with secretbox key: /own/secrets/gone/left. Run quorum"):
         stored_encryption.check({"file": None, "layout": {}}, pytest.fail, tmp_path)
     stored = dict.fromkeys(stored, {})
     with pytest.raises(Refused, match="the 0 keys below /own/ do not include the namespace kube-system"):

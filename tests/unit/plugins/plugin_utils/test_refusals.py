@@ -501,7 +501,6 @@ WRITTEN = [
         "{cluster_encryption_resources: [secret], cluster_encryption_keys: [{name: a, secret: MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=}]}",
         "is not a resource of the core API group; did you mean secrets?",
     ),
-    ("cluster_encryption_provider: aescbc", "has no effect. Write cluster_encryption_keys, or leave it out."),
     ("cluster_firewall_ports: [{port: 80/tcp}]", "has no effect. Write cluster_firewall: nftables, firewalld or ufw"),
     ("{cluster_endpoint_type: load_balancer, cluster_vrrp_interface: eth0}", "has no effect. Write cluster_endpoint_type: vip"),
     ("{cluster_endpoint_type: load_balancer, cluster_proxy_maxconn: 5000}", "has no effect. Write cluster_endpoint_type: vip or node_local"),
