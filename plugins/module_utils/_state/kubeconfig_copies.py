@@ -85,7 +85,9 @@ def _refresh(root: Path, is_copy: Callable[[str], bool], former: str, check_mode
     return copies
 
 
-def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "", former: str = "", places: Sequence[str] = PLACES) -> list[Path]:
+def update_copies(
+    root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "", former: str = "", places: Sequence[str] = PLACES
+) -> list[Path]:
     """Write the administrator's kubeconfig over older copies that still give access, and return these: they differ from it in the credentials alone.
 
     Where it is `renewed`, which check mode only foresees, these are all copies. `former_ca` is the one that a rotation is replacing, and `former` the

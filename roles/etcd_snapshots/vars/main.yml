@@ -8,5 +8,5 @@ __etcd_snapshots_files:
     content: "{{ lookup('quorum.kubeadm.role_template', 'etcd-snapshots.service.j2') }}"
   - path: "/etc/systemd/system/{{ __etcd_snapshots_timer }}"
     content: "{{ lookup('quorum.kubeadm.role_template', 'etcd-snapshots.timer.j2') }}"
-    # Not a task of its own, with which no host would count as unchanged.
+    # Not a task of its own, which would cost every unchanged host a round trip.
     validate: [sh, -c, 'systemd-analyze calendar "$1"', "%s", "{{ etcd_snapshots_schedule }}"]
