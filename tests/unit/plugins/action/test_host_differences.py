@@ -62,7 +62,7 @@ def test_which_modules_members_are_compared_by(tmp_path):
     assert "ufw is disabled" in done.stderr
     for line in (
         "cp1: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
-        "cp2: config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
+        "cp2: command for real, config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
         "w1: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
         "w2: config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
         'cp3: run \\"Open the ports\\".',
