@@ -51,7 +51,7 @@ def _occupied(situation: Situation) -> list[str]:
 
 
 def _installs(situation: Situation) -> bool:
-    return situation.request.procedure.gives_steps or situation.request.procedure.name == "change_endpoint"
+    return situation.request.procedure.gives_steps or "new endpoint" in situation.request.procedure.aspects
 
 
 def choose(situation: Situation) -> dict[str, str]:

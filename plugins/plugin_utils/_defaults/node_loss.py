@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import GRACE, PERIOD
@@ -54,15 +55,22 @@ def _best_budget(situation: Situation) -> tuple[int | None, str]:
     if _has_own_grace(situation):
         return None, f"cluster_kubeadm_config has its own {GRACE}"
     # Also with one control plane, because `site` cannot lengthen the budget when others join.
-    for budget in BUDGETS[-1:] if any(map(budget_checks.runs_applications, situation.control_planes)) else BUDGETS:
+    has_applications = any(map(budget_checks.runs_applications, situation.control_planes))
+    # An older controller manager that was paused for longer than the budget marks healthy nodes as NotReady.
+    is_cautious = has_applications or situation.kubernetes_minor < budget_checks.REREADS_LEASES_SINCE
+    obstacle = "upgrade Kubernetes first"
+    for budget in (one for one in BUDGETS[-1 if is_cautious else 0 :] if one < timings.detection({}, situation.kubernetes_minor)):
         if (problem := next(budget_checks.budget_problems(situation, budget), None)) is None:
             return budget, ""
-    return None, f"the longest default, {budget} s, would be refused: {problem}"
+        obstacle = f"the longest default, {budget} s, would be refused: {problem}"
+    return None, obstacle
 
 
 def _dns_obstacle(situation: Situation) -> str:
+    wanting = replace(situation, inputs=replace(situation.inputs, dns_on_every_node=True))
+    full = ["its pod does not fit beside the reservations"] if any(reservations.check_reservations(wanting)) else []
     problems = (f"it {problem.wrong}" for problem in dns_and_api.dns_problems(situation))
-    return "; ".join([*problems, *_cluster(situation).get("dns_and_api", {}).get("dns_obstacles", ())])
+    return "; ".join([*problems, *full, *_cluster(situation).get("dns_and_api", {}).get("dns_obstacles", ())])
 
 
 def _has_dns(situation: Situation) -> bool:
@@ -114,16 +122,18 @@ def _budget_protection(situation: Situation) -> Protection:
     name, wanted = "fast node failure detection", situation.inputs.node_loss_budget
     budget = wanted if situation.is_new else _present_budget(situation)
     is_set = situation.request.is_set(budget_checks.INPUT)
+    best, obstacle = (None, "") if is_set else _best_budget(situation)
     if not budget:
-        obstacle = "" if is_set else _best_budget(situation)[1]
         return off(name, f"a lost node's pods stay in their Services for about a minute; {remedy(situation, 'node_loss_budget', obstacle)}")
     if not is_set and any(budget_checks.budget_problems(situation, budget)):
         return off(name, f"{budget} s no longer suit this cluster, so healthy nodes could be marked NotReady; {RUN_RECONFIGURE}")
-    return on(name, f"a lost node's pods leave their Services within {budget} s")
+    return on(name, f"a lost node's pods leave their Services within {budget} s" + (f"; for {best} s, {RUN_RECONFIGURE}" if best and best < budget else ""))
 
 
 def _dns_protection(situation: Situation) -> Protection:
     name = "DNS on every node"
+    if _has_dns(situation) and _cluster(situation)["dns_and_api"].get("dns_is_ignored") and situation.inputs.pod_network != "cilium":
+        return off(name, "your Cilium sends queries to any node; give it the value loadBalancer.serviceTopology")
     if _has_dns(situation) or (situation.inputs.dns_on_every_node and (situation.course.initialise or _is_unfinished_build(situation))):
         return on(name, "a lost node costs the others no DNS query")
     return off(name, f"some DNS queries fail while a node with CoreDNS is lost; {remedy(situation, 'dns_on_every_node', _dns_obstacle(situation))}")
@@ -149,17 +159,16 @@ def _shutdown_protection(situation: Situation) -> Protection:
 
 def _reservation_protection(situation: Situation) -> Protection:
     name, given = "reserved resources", reservations.given_patches(situation)
-    lacking, full = [], []
-    for host in situation.nodes:
-        if not (found := host.found) or not reservations.of_kubelet(host, found, given) or found.get("reserved"):
-            continue
-        if host.state in MEMBER_STATES or not reservations.is_reserved(host, found, given, situation):
-            lacking.append(host.host)
-            full += [host.host] if reservations.lacks_room(host, found, given, situation) else []
+    # A member has its patches before `reconfigure` applies them.
+    joined = {host for host in reservations.reserving(situation, given) if situation.hosts[host].state not in MEMBER_STATES}
+    without = [(host, host.found) for host in situation.nodes if host.found and not host.found.get("reserved") and host.host not in joined]
+    lacking = [(host, found) for host, found in without if reservations.of_kubelet(host, found, given)]
     if not lacking:
         return on(name, "pods cannot take the memory and CPU of the system, the kubelet and etcd")
+    full = [host.host for host, found in lacking if reservations.lacks_room(host, found, given, situation)]
     obstacle = f"{abridged(full, SHOWN)} would have too little left for pods: make room there, and {RUN_RECONFIGURE}" if full else ""
-    return off(name, f"pods can starve the kubelet on {abridged(lacking, SHOWN)}; {remedy(situation, 'reserve_resources', obstacle)}")
+    names = abridged([host.host for host, _found in lacking], SHOWN)
+    return off(name, f"pods can starve the kubelet on {names}; {remedy(situation, 'reserve_resources', obstacle)}")
 
 
 def protections(situation: Situation) -> Iterator[Protection]:

@@ -27,7 +27,7 @@ class NodeLossInputs:
     node_loss_budget: int | None = option(
         None,
         "Seconds after which a lost node is NotReady and its pods have left their Services. The timings of heartbeats, evictions and leader elections "
-        "follow from it; see `docs/configuration/node-loss.md`. 0 selects Kubernetes' defaults. Not set: 20, or up to 50 if the cluster needs longer.",
+        "follow from it; see `docs/configuration/node-loss.md`. 0 selects Kubernetes' defaults. Not set: 20, or up to 50 where that is too short.",
         check=_budget,
         convert=lambda value: value or None,
         effective=RECONFIGURED,

@@ -147,7 +147,8 @@ def warn_of_budget(situation: Situation) -> Iterator[str]:
 
 def warn_of_stale_caches(situation: Situation) -> Iterator[str]:
     """When a grace period is set or shortened. It is no refusal, because a longer pause does the same with Kubernetes' defaults."""
-    budget, minor, procedure = situation.inputs.node_loss_budget, situation.kubernetes_minor, situation.request.procedure
+    budget = situation.inputs.node_loss_budget if situation.request.is_set(INPUT) else None
+    minor, procedure = situation.kubernetes_minor, situation.request.procedure
     if not budget or minor >= REREADS_LEASES_SINCE or not ("new settings" in procedure.aspects or (procedure.gives_steps and not situation.request.cluster)):
         return
     grace = timings.grace_of(timings.wanted_flags(situation, budget)["controllerManager"], minor)

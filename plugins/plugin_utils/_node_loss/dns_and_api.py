@@ -122,7 +122,7 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
     if not (switches or situation.request.procedure.gives_steps):
         return
     lacks_proxy = situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
-    if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
+    if inputs.dns_on_every_node and situation.request.is_set(DNS_INPUT) and lacks_proxy and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
     if inputs.pods_use_endpoint and inputs.pod_network == "cilium" and (switches or not cluster) and not own_target(cluster or {}):
         yield f"{API_INPUT}: Cilium's entity kube-apiserver will be the endpoint, so a policy that admits it to a webhook will not match the API servers."

@@ -72,8 +72,8 @@ def of_static_pods(host: Host, found: Node, given: Sequence[Patch], situation: S
 
 
 def patches(host: Host, given: Sequence[Patch], situation: Situation) -> list[Patch]:
-    """The patches of a node; none where its machine was not seen, and so is not changed."""
-    if host.found is None or not is_reserved(host, host.found, given, situation):
+    """The patches of a node that has reservations; none where its machine was not seen, and so is not changed."""
+    if host.found is None:
         return []
     documents: dict[str, Any] = {KUBELET: of_kubelet(host, host.found, given)}
     for name, requests in of_static_pods(host, host.found, given, situation).items():
@@ -137,19 +137,17 @@ def lacks_room(host: Host, found: Node, given: Sequence[Patch], situation: Situa
     return limited > 1000 * MIB * found.get("memory_available_mb", found["memory_mb"]) or any(_check_node(host, found, given, situation))
 
 
-def is_reserved(host: Host, found: Node, given: Sequence[Patch], situation: Situation) -> bool:
-    """By default each node decides for itself, so that a full one neither loses pods nor holds back the others."""
-    if not situation.inputs.reserve_resources or situation.request.is_set(INPUT) or has_patch(found):
-        return situation.inputs.reserve_resources
-    joins = situation.course.steps.get(host.host) in ("init", "join", "rejoin")
-    is_due = switches_defaults_on(situation) or (joins and _others_have_them(situation))
-    return is_due and not lacks_room(host, found, given, situation)
-
-
-def _others_have_them(situation: Situation) -> bool:
-    """Also if no member is left to tell."""
-    members = (host.found for host in situation.nodes if host.found and host.state in MEMBER_STATES)
-    return max(map(has_patch, members), default=True)
+def reserving(situation: Situation, given: Sequence[Patch]) -> set[str]:
+    """The hosts that get reservations. By default that is decided for each, so that a full node neither loses pods nor holds back the others."""
+    seen = [(host, host.found) for host in situation.nodes if host.found and situation.inputs.reserve_resources]
+    if situation.request.is_set(INPUT):
+        return {host.host for host, _found in seen}
+    having = {host.host for host, found in seen if has_patch(found)}
+    # A node that joins is like the others, if any is left.
+    follows = bool(having) or not any(host.state in MEMBER_STATES for host, _found in seen)
+    joining = {host for host, step in situation.course.steps.items() if follows and step in ("init", "join", "rejoin")}
+    due = set(situation.hosts) if switches_defaults_on(situation) else joining
+    return having | {host.host for host, found in seen if host.host in due and host.host not in having and not lacks_room(host, found, given, situation)}
 
 
 def check_reservations(situation: Situation) -> Iterator[Problem]:

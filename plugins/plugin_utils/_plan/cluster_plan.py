@@ -174,10 +174,12 @@ def _patches(situation: Situation, kubelets: dict[str, Document]) -> dict[str, l
     for document in kubelets.values():
         kinds.extend([document] if document not in kinds else [])
     patches: dict[str, list[Patch]] = {}
+    reserving = reservations.reserving(situation, given)
     for host in situation.nodes:
         deviation = kubeadm_patches.deviation(kubelets[host.host], kinds)
         own = [patch for patch in given if host.control_plane or kubeadm_patches.is_of_kubelet(patch)]
-        patches[host.host] = [*own, *([kubeadm_patches.of_kubelet(deviation)] if deviation else []), *reservations.patches(host, given, situation)]
+        reserved = reservations.patches(host, given, situation) if host.host in reserving else []
+        patches[host.host] = [*own, *([kubeadm_patches.of_kubelet(deviation)] if deviation else []), *reserved]
     return patches
 
 

@@ -176,4 +176,6 @@ def _protections(evidence: Evidence) -> Check:
     every = evidence.plan["protections"]
     if off := [f"{one['name']}: {one['text']}" for one in every if not one["is_on"]]:
         return Check(PROTECTED, True, f"no, {len(off)} of {len(every)} {'is' if len(off) == 1 else 'are'} off{_rows(*off)}", warning=True)
-    return Check(PROTECTED, True, _listed(one["name"] for one in every))
+    # Most are read on the hosts.
+    unseen = [host for host in evidence.with_kubelet if host not in evidence.found]
+    return _judge(PROTECTED, [], _listed(one["name"] for one in every), unchecked=f"{_listed(unseen)} did not answer" if unseen else "")

@@ -57,6 +57,11 @@ INPUTS: dict[str, Any] = {
 }
 
 
+# For tests of other subjects: turns off the defaults for nodes, which test_defaults_node_loss.py is about.
+PLAIN_NODES: dict[str, Any] = {
+    "cluster_node_loss_budget": 0,
+    **{f"cluster_{name}": False for name in ("dns_on_every_node", "pods_use_endpoint", "orderly_shutdown", "reserve_resources", "kubelet_serving_certificates")},
+}
 # The flags by which an API server leaves in order.
 LEAVING = [{"name": "shutdown-delay-duration", "value": "5s"}, {"name": "shutdown-watch-termination-grace-period", "value": "10s"}]
 DEFRAGMENTING = {"name": "bootstrap-defrag-threshold-megabytes", "value": "100"}
@@ -344,7 +349,7 @@ def test_a_reboot_takes_time() -> None:
 
 
 def test_a_new_cluster() -> None:
-    made = plan()
+    made = plan(inputs={**PLAIN_NODES, "cluster_encryption_provider": "identity"})
     assert made["primary"] == "cp1" and made["initialise"] and made["reset"] == []
     assert steps(made) == {"cp1": "init", **dict.fromkeys(("cp2", "cp3", "w1", "w2", "w3"), "join")}
     assert made["joining"] == ["cp2", "cp3", "w1", "w2", "w3"]
@@ -526,13 +531,13 @@ def test_where_dns_decides_only_a_line_of_the_collection_has_to_go(managed):
 )
 def test_what_is_opened_or_tried_before_anything_else(inputs: dict[str, Any], found: dict[str, Any], ways: dict[str, list[str]]) -> None:
     there = living()
-    assert plan(inputs=inputs, found={**there, "w1": {**there["w1"], **found}}, cluster=CLUSTER)["ways"] == ways
+    assert plan(inputs=PLAIN_NODES | inputs, found={**there, "w1": {**there["w1"], **found}}, cluster=CLUSTER)["ways"] == ways
 
 
 def test_machines_that_join_try_ports_and_load_balancer() -> None:
-    assert plan()["ways"] == dict.fromkeys(SIX, ["ports"])
-    assert plan(inputs={"cluster_port_test": "skip"})["ways"] == {}
-    assert plan(inputs={"cluster_endpoint_type": "load_balancer"})["ways"] == dict.fromkeys(SIX, ["ports", "balancer"])
+    assert plan()["ways"] == dict.fromkeys(SIX, ["shutdown", "ports"])
+    assert plan(inputs={"cluster_port_test": "skip"})["ways"] == dict.fromkeys(SIX, ["shutdown"])
+    assert plan(inputs={"cluster_endpoint_type": "load_balancer"})["ways"] == dict.fromkeys(SIX, ["shutdown", "ports", "balancer"])
 
 
 def test_the_hosts_of_a_play() -> None:
@@ -991,7 +996,7 @@ def test_who_can_go_on_without_a_node_that_is_lost(procedure: str, certificates:
 @pytest.mark.parametrize("name", [row.name for row in PROCEDURES.values() if not (row.gives_steps or "new endpoint" in row.aspects or row.name == "bundle")])
 def test_a_procedure_without_steps_gives_none_and_prints_no_plan_of_site(name: str) -> None:
     """`bundle` makes no plan."""
-    inputs = {"cluster_metrics_networks": ["nodes"]}
+    inputs = {**PLAIN_NODES, "cluster_metrics_networks": ["nodes"]}
     made = plan(inputs=inputs, found=living("w3"), cluster=CLUSTER, procedure=name, words={"remove": "w2", "reset": "kubernetes"})
     assert set(steps(made).values()) == {"none"} and made["joining"] == []
     assert [line.split()[1] for line in made["summary"]] == ["snapshots,"] * (name == "remove_node")
@@ -1649,6 +1654,7 @@ def test_the_users_fields_go_to_kubeadm() -> None:
     issuers = [{"name": "service-account-issuer", "value": f"https://{name}.example.org"} for name in ("new", "old")]
     made = plan(
         inputs={
+            **PLAIN_NODES,
             "cluster_kubeadm_config": {
                 "apiServer": {"extraArgs": [{"name": "profiling", "value": "false"}, *issuers], "certSANs": ["k8s.example.org", "api.lab.test"]},
                 "etcd": {"local": {"extraArgs": [{"name": "quota-backend-bytes", "value": "8589934592"}]}},
@@ -1692,7 +1698,7 @@ def test_the_users_fields_go_to_kubeadm() -> None:
 
 def test_our_flag_gives_way_to_the_users_of_the_same_name() -> None:
     delay = {"name": "shutdown-delay-duration", "value": "20s"}
-    made = plan(inputs={"cluster_kubeadm_config": {"apiServer": {"extraArgs": [delay]}}, "cluster_encryption_provider": "identity"})
+    made = plan(inputs={**PLAIN_NODES, "cluster_kubeadm_config": {"apiServer": {"extraArgs": [delay]}}, "cluster_encryption_provider": "identity"})
     assert made["kubeadm"]["cluster_configuration"]["apiServer"]["extraArgs"] == [LEAVING[1], delay]
 
 
@@ -1705,7 +1711,7 @@ def test_etcd_always_has_its_directory() -> None:
 def test_a_kubelet_of_its_own() -> None:
     alike = {"serializeImagePulls": False, "evictionHard": {"memory.available": "200Mi"}}
     big = {**alike, "maxPods": 250, "evictionHard": {"memory.available": "2Gi"}}
-    made = plan(inputs={"cluster_kubelet_config": alike}, hosts={"w1": {"cluster_kubelet_config": big}})
+    made = plan(inputs={**PLAIN_NODES, "cluster_kubelet_config": alike}, hosts={"w1": {"cluster_kubelet_config": big}})
     assert made["kubeadm"]["kubelet_configuration"] == {"cgroupDriver": "systemd", "serializeImagePulls": False}
     patches = {host: [json.loads(patch["content"]) for patch in node["patches"]] for host, node in made["nodes"].items()}
     assert patches["w1"] == [{"evictionHard": {"memory.available": "2Gi"}, "maxPods": 250}]
@@ -1714,13 +1720,13 @@ def test_a_kubelet_of_its_own() -> None:
     # kubeadm init and kubeadm join are told where they are.
     for configuration in (made["nodes"]["cp1"]["init_configuration"], made["nodes"]["w1"]["join_configuration"]):
         assert configuration["patches"] == {"directory": "/etc/kubernetes/quorum.kubeadm/patches"}
-    assert "patches" not in plan(inputs={"cluster_kubelet_config": big})["nodes"]["w1"]["join_configuration"]
+    assert "patches" not in plan(inputs={**PLAIN_NODES, "cluster_kubelet_config": big})["nodes"]["w1"]["join_configuration"]
 
 
 def test_the_users_patches(tmp_path: Path) -> None:
     for name in ("kube-apiserver+merge.yaml", "kubeletconfiguration0.yaml", ".gitkeep"):
         (tmp_path / name).write_text(f"of: {name}")
-    made = plan(inputs={"cluster_kubeadm_patches": str(tmp_path)})
+    made = plan(inputs={**PLAIN_NODES, "cluster_kubeadm_patches": str(tmp_path)})
     directory = "/etc/kubernetes/quorum.kubeadm/patches"
     of_all = {"path": f"{directory}/kubeletconfiguration0.yaml", "content": "of: kubeletconfiguration0.yaml"}
     of_control_planes = {"path": f"{directory}/kube-apiserver+merge.yaml", "content": "of: kube-apiserver+merge.yaml"}

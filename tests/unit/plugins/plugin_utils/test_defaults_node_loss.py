@@ -64,7 +64,7 @@ def protected():
         ({"inputs": {"cluster_endpoint_type": "node_local", **UNNAMED}}, (20, True, False, True, True)),
         ({"inputs": {"cluster_endpoint_type": "external", **UNNAMED}}, (40, True, False, True, True)),
         ({"inputs": {"cluster_pod_network": "none"}}, (20, True, False, True, True)),
-        ({"inputs": {"cluster_kubernetes_version": "1.35.8"}}, (20, True, True, True, True)),
+        ({"inputs": {"cluster_kubernetes_version": "1.35.8"}}, (50, True, True, True, True)),
         ({"control_planes": ("cp1",), "workers": ()}, (20, True, True, True, True)),
         ({"control_planes": ("cp1",), "workers": ("cp1",)}, (50, True, True, True, True)),
         ({"workers": CONTROL_PLANES}, (50, True, True, True, True)),

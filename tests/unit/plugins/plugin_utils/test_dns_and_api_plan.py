@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
 
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
+from .test_cluster_plan import PLAIN_NODES, ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
 from .test_refusals import told
 
 ON = {"cluster_dns_on_every_node": True, "cluster_pods_use_endpoint": True}
@@ -43,7 +43,7 @@ def test_an_external_endpoint_that_is_an_address():
 
 
 def test_a_new_cluster_gets_the_flag_and_the_objects():
-    made = plan(inputs=ON)
+    made = plan(inputs=PLAIN_NODES | ON)
     assert FLAG in made["kubeadm"]["cluster_configuration"]["apiServer"]["extraArgs"]
     assert dns_and_api.work(made, {}, "build") == {"api": "endpoint", "addresses": ["198.18.64.10"], "port": 16443, "dns": True, "wait": False}
 
@@ -73,9 +73,10 @@ def test_local_dns_warns_without_kube_proxy(phase):
 
 
 def test_the_endpoint_does_not_move_away_from_under_the_pods():
-    for inputs in ({}, {**ON, **EXTERNAL}):
-        (problem,) = dns_and_api.check_dns_and_api(situation(inputs, cluster(), "change_endpoint"))
-        assert "reconfigure` with the old endpoint" in problem.write
+    (problem,) = dns_and_api.check_dns_and_api(situation({**ON, **EXTERNAL}, cluster(), "change_endpoint"))
+    assert (problem.subject, problem.write) == ("cluster_pods_use_endpoint", "leave it out")
+    (warning,) = dns_and_api.warn_of_dns_and_api(situation(PLAIN_NODES | EXTERNAL, cluster(), "change_endpoint"))
+    assert "reconfigure" in warning
 
 
 @pytest.mark.parametrize(
@@ -83,13 +84,13 @@ def test_the_endpoint_does_not_move_away_from_under_the_pods():
     [
         ({}, WITHOUT, [(None, None)] * 4, 0),
         (ON, WITHOUT, [(None, None), (True, "endpoint"), (None, None), (None, None)], 4),
-        ({}, cluster(), [(None, None), (False, "servers"), (True, None), (None, None)], 2),
+        ({}, cluster(), [(None, None), (False, "servers"), (True, None), (None, "endpoint")], 2),
         (ON, cluster(), [(None, "endpoint"), (True, "endpoint"), (True, None), (None, "endpoint")], 0),
         (ON, cluster("outdated"), [(None, "endpoint"), (True, "endpoint"), (True, None), (None, "endpoint")], 1),
     ],
 )
 def test_the_work_of_each_procedure_and_the_drift(inputs, there, expected, differing):
-    made = {**plan(inputs=inputs, cluster=there, found=living()), "upgrade": {"version": "1.37.2"}}
+    made = {**plan(inputs=PLAIN_NODES | inputs, cluster=there, found=living()), "upgrade": {"version": "1.37.2"}}
     works = [dns_and_api.work(made, there, goal) for goal in ("build", "switch", "update_dns", "move_api")]
     assert [(one.get("dns"), one.get("api")) for one in works] == expected
     assert len(dns_and_api.differences(made["inputs"], there)) == differing
@@ -116,7 +117,7 @@ def test_site_completes_a_killed_first_run_and_a_restore_sets_only_the_service()
     ],
 )
 def test_site_gives_new_agents_their_pings_and_reconfigure_switches_them(budget, network, has, built, switched, differing):
-    made = plan(inputs={"cluster_node_loss_budget": budget, "cluster_pod_network": network})
+    made = plan(inputs={**PLAIN_NODES, "cluster_node_loss_budget": budget or 0, "cluster_pod_network": network})
     pings = {name: {"ours": ping_environment(one), "owners": []} for name, one in zip(AGENTS, has)}
     there = {**WITHOUT, "dns_and_api": {**WITHOUT["dns_and_api"], "pings": pings}} if has else {}
     for restore, expected in ((None, built), ({}, [])):

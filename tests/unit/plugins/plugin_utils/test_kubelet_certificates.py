@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, request
 
 ON = {"cluster_kubelet_serving_certificates": True}
+OFF = {"cluster_kubelet_serving_certificates": False}
 SIGNED = {
     "name": "kubelet-server",
     "path": "/var/lib/kubelet/pki/kubelet-server-current.pem",
@@ -68,7 +69,7 @@ def step(made: Plan) -> tuple[bool, bool, bool]:
     ],
 )
 def test_one_step_after_the_other(inputs: dict[str, Any], found: dict[str, Any], wanted: tuple[bool, bool, bool]) -> None:
-    assert step(plan(found, inputs)) == wanted
+    assert step(plan(found, inputs or OFF)) == wanted
 
 
 def test_a_new_cluster_has_both_at_once() -> None:
@@ -98,7 +99,7 @@ def test_a_node_without_a_certificate_keeps_api_servers_from_requiring_them() ->
     ],
 )
 def test_the_approver_goes_last(found: dict[str, Any], procedure: str, run: tuple[str, ...], goes: bool) -> None:
-    assert plan(found, {}, procedure, run=run)["kubelet_certificates"]["approver_goes"] is goes
+    assert plan(found, OFF, procedure, run=run)["kubelet_certificates"]["approver_goes"] is goes
 
 
 @pytest.mark.parametrize(

@@ -58,12 +58,12 @@ def visit(plan, host, found):
         "budget": plan["inputs"]["node_loss_budget"] or 0,
         "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
         "script": True,
-        "flags": {**flags(plan), **flags(plan, "apiServer")} if host in CONTROL_PLANES else None,
+        "flags": {**flags(plan), **{name: value for name, value in flags(plan, "apiServer").items() if name in TOLERATIONS}} if host in CONTROL_PLANES else None,
     }
 
 
 def built(budget):
-    found, plan = living(), make_plan(request(inputs={BUDGET: budget}))
+    found, plan = living(), make_plan(request(inputs={BUDGET: budget or 0}))
     for host in found:
         visit(plan, host, found)
     return found
@@ -80,7 +80,7 @@ def test_a_short_budget_warns_of_a_controller_manager_that_trusts_its_cache(vers
 
 
 def test_a_new_cluster_gets_all_timings_at_once():
-    plan = make_plan(request(inputs={BUDGET: 10}))
+    plan = make_plan(request(inputs={BUDGET: 10, "cluster_kubelet_serving_certificates": False}))
     assert flags(plan) == {GRACE: "8s", "node-monitor-period": "1s", **timings.SHORT_ELECTION}
     assert flags(plan, "scheduler") == timings.SHORT_ELECTION
     assert set(TOLERATIONS).isdisjoint(flags(plan, "apiServer"))
@@ -140,7 +140,7 @@ def test_the_owners_flags_win_and_count():
         ({"cluster_endpoint_type": "load_balancer"}, {}, "load balancer.*write 39,"),
         ({}, {"workers": ("cp2", "w1")}, "applications run on cp2.*write 47,"),
         (own({GRACE: "40s"}), {}, f"costs 42 s.*write 42, .*or remove {GRACE} from"),
-        (own({GRACE: "5s"}), {}, "leave it out, or remove"),
+        (own({GRACE: "5s"}), {}, "write 0, or remove"),
         (own({"leader-elect-lease-duration": "20s"}), {}, "for 12 s, during which a controller manager stays leader.*write 18,"),
         ({}, {"hosts": {"w2": {"cluster_kubelet_config": {LEASE: 40}}}}, f"write 25, .*or remove {LEASE}"),
         ({"cluster_orderly_shutdown": True, "cluster_kubelet_config": {"shutdownGracePeriod": "30s"}}, {}, "before they have left their Services"),
@@ -167,7 +167,7 @@ def test_no_kubelet_is_ever_slower_than_a_controller_manager_expects(old, new, t
 
     def run(budget):
         for _step in range(2):
-            plan = reconfigure(found, {BUDGET: budget})
+            plan = reconfigure(found, {BUDGET: budget or 0})
             for host in SIX:
                 visit(plan, host, found)
                 grace = min(timings.grace_of(found[one]["heartbeats"]["flags"], 37) for one in CONTROL_PLANES)
@@ -323,4 +323,4 @@ def test_adopt_writes_the_inputs_and_not_what_follows_from_them():
     for patch in plan["nodes"]["cp1"]["patches"]:
         adoption.put(facts, "cp1", patch["path"], patch["content"])
     description = adoption.drafted(facts)
-    assert (description.shared, description.patches) == ({**before, "node_loss_budget": 10, "reserve_resources": True, "orderly_shutdown": True}, {})
+    assert (description.shared, description.patches) == ({**before, "node_loss_budget": 10}, {})

@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_author
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 
 from ...company import MIDDLE, OWN, ROOT, SIBLING, Issued
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, living, node, plan
+from .test_cluster_plan import PLAIN_NODES, CLUSTER, CONTROL_PLANES, living, node, plan
 
 FLAG = {"extraArgs": [{"name": "root-ca-file", "value": "/etc/kubernetes/pki/ca-chain.crt"}]}
 EXPIRED = Issued("old", ROOT, days=(-9000, -8000))
@@ -154,7 +154,7 @@ def existing(trusted=OWN.certificate, chain=OWN.chain):
 
 @pytest.mark.parametrize(("entry", "flag", "warns"), [(OWN.entry, FLAG, 0), (ROOT.entry, None, 0), ({**OWN.entry, "certificate": OWN.certificate}, None, 1)])
 def test_pods_of_a_new_cluster_get_the_chain(entry, flag, warns):
-    made = plan(inputs={INPUT: {"cluster": entry}})
+    made = plan(inputs={**PLAIN_NODES, INPUT: {"cluster": entry}})
     assert (flag_of(made), str(made["warnings"]).count("does not include its root")) == (flag, warns)
     assert "PRIVATE" not in str(made)
 

@@ -128,7 +128,7 @@ def test_a_profile_sets_inputs_that_are_right() -> None:
 
 
 def test_a_hardened_cluster() -> None:
-    made = plan(inputs=HARDENED)
+    made = plan(inputs={**HARDENED, "cluster_reserve_resources": False})
     has = flags(made)
     assert (has["profiling"], has["tls-min-version"], has["service-account-extend-token-expiration"]) == ("false", "VersionTLS12", "false")
     assert flags(made, "scheduler")["profiling"] == flags(made, "controllerManager")["profiling"] == "false"

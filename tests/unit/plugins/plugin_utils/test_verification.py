@@ -55,6 +55,7 @@ def healthy() -> World:
     return World(
         plan={
             "primary": "cp1",
+            "protections": [{"name": "backups", "is_on": True, "text": "hourly"}],
             "encryption": {"described": {}},
             "inputs": {"endpoint_name": "api.lab.test", "endpoint_address": "198.18.64.10", "snapshot_schedule": "", "kubelet_serving_certificates": False},
             "endpoint": {
@@ -149,7 +150,14 @@ NAMES = [
     "No bootstrap token of this collection remains",
     "The cluster is what the inventory describes",
     "No certificate expires within 7 days",
+    "Every protection is on",
 ]
+
+
+def test_a_protection_that_is_off_is_a_warning() -> None:
+    world = healthy()
+    world.plan["protections"].append({"name": "verified kubelets", "is_on": False, "text": "run reconfigure"})
+    assert lines(world.verdict())[-1] == "! Every protection is on: no, 1 of 2 is off\n    verified kubelets: run reconfigure"
 
 
 def test_ports_that_are_closed() -> None:
@@ -185,6 +193,7 @@ def test_a_healthy_cluster() -> None:
             "\n    364 days left: apiserver, etcd-server on cp1, cp2, cp3"
             "\n    3649 days left: ca on cp1, cp2, cp3, w1, w2, w3"
         ),
+        "✓ Every protection is on: backups",
     ]
 
 
@@ -376,7 +385,7 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
         world.found[host]["certificates"] = []
     world.found["cp1"]["certificates"] = [certificate("apiserver", -0.5), certificate("etcd-peer", 1), {**certificate("etcd-server", 1), "not_after": None}]
     world.found["w1"]["certificates"] = [certificate("ca", -2, 3650)]
-    assert world.verdict()[-1] == Check(
+    assert world.verdict()[-2] == Check(
         NAMES[18],
         False,
         "\n    cannot be read: etcd-server on cp1 (run `ansible-playbook quorum.kubeadm.renew_certificates`)"
@@ -398,7 +407,7 @@ def test_certificates_that_only_the_owner_can_replace(key: str, name: str, advic
     world.plan["etcd"] = {"stacked": False, "ours": False}
     world.plan["etcd_hosts"] = {}
     world.found["cp1"][key] = [{**certificate(name, 3.5), "path": "/srv/client.crt"}]
-    check = world.verdict()[-1]
+    check = world.verdict()[-2]
     assert check.passed is False and check.detail.startswith(f"\n    3 days left: {name} on cp1 {advice}")
 
 
@@ -451,7 +460,7 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     assert all(check.passed for check in verdict)
     assert [check.name for check in verdict if check.warning] == [NAMES[18]]
     said = "! No certificate expires within 7 days: but some are due for renewal\n    29 days left: apiserver on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)\n"
-    assert lines(verdict)[-1].startswith(said)
+    assert lines(verdict)[-2].startswith(said)
 
 
 @pytest.mark.parametrize(
@@ -484,8 +493,8 @@ def test_members_that_tell_nothing_have_the_line_of_their_health() -> None:
 
 def test_every_check_has_a_case_that_turns_it() -> None:
     cases = next(mark for mark in getattr(test_one_thing_wrong_turns_one_line, "pytestmark") if mark.name == "parametrize").args[1]
-    # The API server's own line has the tests below; drift only warns.
-    assert {case[1] for case in cases} == set(NAMES) - {NAMES[1], NAMES[17]}
+    # The API server's own line has the tests below; drift and protections only warn.
+    assert {case[1] for case in cases} == set(NAMES) - {NAMES[1], NAMES[17], NAMES[19]}
 
 
 def test_a_stopped_control_plane_is_named_on_every_line_it_touches() -> None:
@@ -508,7 +517,7 @@ def test_a_cluster_that_does_not_answer(reason: str | None) -> None:
     world.cluster.update(reachable=False, reason=reason)
     checks = {check.name: check for check in verify(Evidence(**world._asdict())._replace(pods=None))}
     assert checks[NAMES[1]] == Check(NAMES[1], False, f"asked on cp1: {reason or 'there is no cluster yet'}")
-    assert {name for name, check in checks.items() if check.passed is None} == {NAMES[position] for position in (2, 3, 4, 5, 6, 12, 13, 14, 15, 16, 17)}
+    assert {name for name, check in checks.items() if check.passed is None} == {NAMES[position] for position in (2, 3, 4, 5, 6, 12, 13, 14, 15, 16, 17, 19)}
     assert {check.detail for check in checks.values() if check.passed is None} == {NOT_CHECKED}
 
 
