@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import re
 
 import pytest
 from harness import by_hand, checks, client, in_use, machines, repair
-from harness.commands import ROOT, export
-from harness.inventory import load
+from harness.cluster import Cluster
+from harness.commands import ROOT, STATE, command, export
+from harness.inventory import CONTAINERS, VERSION, Inventory, load
+from harness.lab import BALANCER, REPORTER, add_balancer
 from harness.machines import CONTROL_PLANES, CP1, W1
 
 RELEASE = "81131ce6"
@@ -44,7 +47,7 @@ def assert_protected():
         assert node.shell("grep -rlF /registry/secrets/default/planted /var/lib/etcd"), node
         assert "--kubelet-certificate-authority=" in "".join(node.running("kube-apiserver")), node
     assert client.kubectl("logs", "--namespace=kube-system", "daemonset/kube-proxy")
-    assert client.get("daemonset/coredns-node", "--namespace=kube-system")["status"]["numberReady"] == len(NODES)
+    assert client.get("daemonset/coredns-node", "--namespace=kube-system")["status"]["numberReady"] == len(client.nodes())
     assert all(node["status"]["allocatable"]["cpu"] != node["status"]["capacity"]["cpu"] for node in client.nodes().values())
     in_use.assert_intact(W1)
 
@@ -81,19 +84,58 @@ def restore_onto_new_control_planes(cluster, archive, *words):
     in_use.assert_intact(W1)
 
 
-@pytest.mark.needs(nodes=NODES)
-def test_a_new_cluster_survives_the_loss_of_one_control_plane_and_of_all(cluster, vault, tmp_path):
+def first_ten_minutes(cluster, home, example, address):
+    """From an empty directory, with an example's one file and no ansible.cfg. A second file has what only the lab needs."""
+    text = (ROOT / f"inventories/{example}/hosts.ini").read_text()
+    assert len(text.splitlines()) <= 15
+    directory = home / "cluster"
+    directory.mkdir()
+    text = re.sub(r"(?m)^(cluster_endpoint_address=).*", rf"\g<1>{address}", re.sub(r"(?<=ansible_host=)(\d+\.){3}", machines.NETWORK.addresses, text))
+    (directory / "hosts.ini").write_text(text)
+    ssh = {"ansible_ssh_private_key_file": f"{STATE}/ssh/id_ed25519", "ansible_ssh_common_args": f"-o UserKnownHostsFile={STATE}/ssh/known_hosts"}
+    network = {"cluster_pod_network": "manifests", "cluster_pod_network_manifests": [f"{STATE}/bundles/{VERSION}/manifests/podnet.yaml"]}
+    Inventory(directory).write("group_vars/all.yml", CONTAINERS | by_hand.LAB_INPUTS | ssh | network)
+    del cluster.environment["ANSIBLE_COLLECTIONS_PATH"]
+    cluster.environment["HOME"] = str(home)
+    cluster.directory, cluster.playbooks, cluster.inventory = directory, "quorum.kubeadm.{}", Inventory(directory / "hosts.ini")
+
+    cluster.start_command("install", "ansible-galaxy", "collection", "install", f"git+file://{ROOT}").succeeds()
+    run = cluster.run("site").says("^It is protected by:", "^One thing is left to do:", f"^  {LEFT_TO_DO} ")
+    nodes = command(STATE / "bundle/bin/kubectl", f"--kubeconfig={home}/.kube/{example}", "get", "nodes", "--no-headers")
+    assert [line.split()[:2] for line in nodes.splitlines()] == [[node.name, "Ready"] for node in machines.NODES]
+    return run
+
+
+@pytest.mark.needs(built=False)
+def test_one_file_builds_a_cluster_that_survives_the_loss_of_one_control_plane_and_of_all(cluster, tmp_path):
+    assert first_ten_minutes(cluster, tmp_path, "onprem", f"{machines.NETWORK.addresses}10").lines(r"^\[WARNING") == []
+    assert ":1080 " not in CP1.run("ss", "-Hltn")
     plant()
     assert_protected()
     assert protections_off(cluster) == {LEFT_TO_DO}
+    for node in CONTROL_PLANES:
+        node.shell("test -s /var/lib/quorum.kubeadm/snapshots/timer-*.db")
+        node.run("systemctl", "start", "quorum-renewal.service")
     machines.replace(CP1)
     cluster.run("site")
     assert client.kubectl_at(CP1, "get", "secret/planted")
-    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
-    assert protections_off(cluster) == set()
-    restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
+    cluster.run("snapshot")
+    restore_onto_new_control_planes(cluster, *tmp_path.glob(".local/share/quorum.kubeadm/snapshots/*/*.tar"))
     assert_protected()
-    checks.assert_converged(cluster, NODES)
+    checks.assert_converged(cluster, machines.NODES)
+
+
+@pytest.mark.needs(built=False)
+def test_one_file_builds_a_cluster_behind_a_load_balancer_whose_check_is_observed(cluster, tmp_path):
+    lab = Cluster(cluster.inventory, cluster.logs)
+    lab.runs = cluster.runs
+    add_balancer(lab, path="")
+    first_ten_minutes(cluster, tmp_path, "cloud", BALANCER.address).says("notices only a closed port.* port 16445")
+    assert protections_off(cluster) == {LEFT_TO_DO, "load balancer check"}
+    add_balancer(lab, **REPORTER)
+    cluster.run("snapshot")
+    checks.assert_no_request_lost(cluster.run("renew_certificates", "--limit=cp2", renew_all="yes")).says("cp2.* load balancer")
+    assert protections_off(cluster) == set()
 
 
 @pytest.mark.needs(nodes=NODES, built=False)
