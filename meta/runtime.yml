@@ -75,6 +75,7 @@ plugin_routing:
     node_marks: *on_host
     node_registration: *on_host
     node_reset: *on_host
+    node_room: *on_host
     node_serving: *on_host
     node_withdrawal: *on_host
     node_settings: *on_host

@@ -114,7 +114,7 @@ def test_one_file_builds_a_cluster_that_survives_the_loss_of_one_control_plane_a
     assert_protected()
     assert protections_off(cluster) == {LEFT_TO_DO}
     for node in CONTROL_PLANES:
-        node.shell("test -s /var/lib/quorum.kubeadm/snapshots/timer-*.db")
+        assert node.run("find", "/var/lib/quorum.kubeadm/snapshots", "-name", "timer-*.db", "-size", "+100k"), node
         node.run("systemctl", "start", "quorum-renewal.service")
     machines.replace(CP1)
     cluster.run("site")

@@ -25,7 +25,7 @@ def tidied(cluster):
     client.kubectl("delete", "pod", POD, "--namespace=kube-system", "--ignore-not-found", "--wait=false")
 
 
-@pytest.mark.needs(reusable=True)
+@pytest.mark.needs({"cluster_kubelet_serving_certificates": False}, reusable=True)
 def test_procedures_go_on_without_a_worker_that_is_off(cluster, tidied):
     client.wait_for_readiness(W2, "True")
     of_api_server, of_kubelet, booted = CP1.checksum(OF_API_SERVER), W2.checksum(OF_KUBELET), W1.booted_at()

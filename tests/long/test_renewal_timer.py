@@ -19,7 +19,8 @@ from harness.renewal import issue, journal
 from harness.waiting import wait_for
 
 NODES = (*CONTROL_PLANES, W1)
-INPUTS = {"cluster_renewal_schedule": "daily", "cluster_metrics_networks": [services.SERVER.address]}
+# The timer also renews the certificate that a kubelet has signed itself.
+INPUTS = {"cluster_kubelet_serving_certificates": False, "cluster_metrics_networks": [services.SERVER.address]}
 DEDICATED = {"cluster_renewal_schedule": "daily", "cluster_etcd_topology": "dedicated", "cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 DEDICATED_NODES = (CP1,)
 # Seconds.

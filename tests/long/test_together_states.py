@@ -19,7 +19,7 @@ from harness.waiting import wait_for
 
 pytestmark = together.NEEDS
 LEASE = ("lease", "quorum.kubeadm", "--namespace=kube-system")
-DNS = ("pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns")
+DNS = ("pods", "--namespace=kube-system", "--selector=k8s-app=kube-dns,!quorum.kubeadm/dns")
 UNKNOWN = "is running, .* this controller cannot tell whether that run is alive"
 
 

@@ -1,5 +1,13 @@
 ---
 # One node gets the settings that are described for it.
+- name: Check that the node still has room for its reservations
+  quorum.kubeadm.node_room:
+    node: "{{ visit.name }}"
+    needed: "{{ plan.reconfigure.room[inventory_hostname] }}"
+  delegate_to: "{{ visit.serving }}"
+  when: inventory_hostname in plan.reconfigure.room
+  register: __visit_room
+
 - name: Set the node's labels and taints
   # Before the kubelet's flags, which tell what was described until now.
   quorum.kubeadm.node_marks:

@@ -43,7 +43,7 @@ class Taint(TypedDict):
 class Node(TypedDict):
     """A node as the cluster knows it: `version` is the kubelet's, `runtime` the container runtime's name and version, `annotations` are ours alone.
 
-    `machine` has the `machine_id` and the `product_uuid` that its kubelet reports.
+    `machine` has the `machine_id` and the `product_uuid` that its kubelet reports. `reserves` is whether it keeps CPU from its pods; older archives lack it.
     """
 
     name: str
@@ -58,6 +58,7 @@ class Node(TypedDict):
     labels: dict[str, str]
     annotations: dict[str, str]
     taints: list[Taint]
+    reserves: bool
 
 
 class Documents(TypedDict):
@@ -149,6 +150,7 @@ def parse_node(node: Mapping[str, Any]) -> Node:
         labels=dict(metadata.get("labels", {})),
         annotations={name: value for name, value in metadata.get("annotations", {}).items() if name.startswith(OURS)},
         taints=[Taint(key=one["key"], value=one.get("value"), effect=one["effect"]) for one in spec.get("taints", [])],
+        reserves=status.get("allocatable", {}).get("cpu") != status.get("capacity", {}).get("cpu"),
     )
 
 

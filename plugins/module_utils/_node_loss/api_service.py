@@ -72,7 +72,7 @@ def check_cilium_policies(kubectl: Kubectl, live: Objects) -> None:
         if any("kube-apiserver" in rule.get("fromEntities", []) for rule in spec.get("ingress", []))
     ]
     if names:
-        advice = "Leave out cluster_pods_use_endpoint, or admit the entities host and remote-node instead."
+        advice = "Write cluster_pods_use_endpoint: false, or admit the entities host and remote-node instead."
         raise Refused(f"These policies of Cilium admit the entity kube-apiserver, which the control planes would no longer be: {', '.join(names)}. {advice}")
 
 

@@ -10,14 +10,15 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import balancer, encryption, endpoint_name, kubelets, node_loss, upkeep, version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import STAYS_OFF, Protection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
 class Subject(NamedTuple):
     choose: Callable[[Situation], Mapping[str, Any]] = lambda _situation: {}
-    """Values by input, without `cluster_`. Those of inputs that are set are ignored."""
+    """Values by input, without `cluster_`. Those of inputs that the owner or the security profile sets are ignored."""
     protections: Callable[[Situation], Iterable[Protection]] = lambda _situation: ()
     """Called with the situation that has all chosen values."""
 
@@ -35,8 +36,9 @@ SUBJECTS: tuple[Subject, ...] = (
 
 
 def with_defaults(situation: Situation) -> Situation:
+    preset, request = PROFILES[situation.inputs.security_profile], situation.request
     for subject in SUBJECTS:
-        chosen = {name: value for name, value in subject.choose(situation).items() if not situation.request.is_set(PREFIX + name)}
+        chosen = {name: value for name, value in subject.choose(situation).items() if name not in preset and not request.is_set(PREFIX + name)}
         if any(getattr(situation.inputs, name) != value for name, value in chosen.items()):
             situation = replace(situation, inputs=replace(situation.inputs, **chosen))
     return situation
@@ -44,3 +46,9 @@ def with_defaults(situation: Situation) -> Situation:
 
 def protections(situation: Situation) -> list[Protection]:
     return [one for subject in SUBJECTS for one in subject.protections(situation)]
+
+
+def left_off(situation: Situation, every: Iterable[Protection]) -> list[str]:
+    """What `reconfigure` says of the defaults that it cannot switch on."""
+    applies = "new settings" in situation.request.procedure.aspects
+    return [f"{one['name']}: {one['text']}." for one in every if applies and STAYS_OFF in one["text"]]

@@ -10,8 +10,9 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import GRACE, PERIOD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import INCOMPLETE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_SITE, abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_REPAIR, RUN_SITE, abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection, off, on, remedy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
@@ -58,7 +59,7 @@ def _best_budget(situation: Situation) -> tuple[int | None, str]:
     has_applications = any(map(budget_checks.runs_applications, situation.control_planes))
     # An older controller manager that was paused for longer than the budget marks healthy nodes as NotReady.
     is_cautious = has_applications or situation.kubernetes_minor < budget_checks.REREADS_LEASES_SINCE
-    obstacle = "upgrade Kubernetes first"
+    obstacle = "this version of Kubernetes has no shorter default"
     for budget in (one for one in BUDGETS[-1 if is_cautious else 0 :] if one < timings.detection({}, situation.kubernetes_minor)):
         if (problem := next(budget_checks.budget_problems(situation, budget), None)) is None:
             return budget, ""
@@ -70,7 +71,9 @@ def _dns_obstacle(situation: Situation) -> str:
     wanting = replace(situation, inputs=replace(situation.inputs, dns_on_every_node=True))
     full = ["its pod does not fit beside the reservations"] if any(reservations.check_reservations(wanting)) else []
     problems = (f"it {problem.wrong}" for problem in dns_and_api.dns_problems(situation))
-    return "; ".join([*problems, *full, *_cluster(situation).get("dns_and_api", {}).get("dns_obstacles", ())])
+    lacks_proxy = situation.inputs.pod_network != "cilium" and dns_and_api.lacks_proxy(situation)
+    unknown = [f"there is no kube-proxy: if its replacement implements trafficDistribution, write {dns_and_api.DNS_INPUT}: true"] if lacks_proxy else []
+    return "; ".join([*problems, *full, *unknown, *_cluster(situation).get("dns_and_api", {}).get("dns_obstacles", ())])
 
 
 def _has_dns(situation: Situation) -> bool:
@@ -134,6 +137,8 @@ def _dns_protection(situation: Situation) -> Protection:
     name = "DNS on every node"
     if _has_dns(situation) and _cluster(situation)["dns_and_api"].get("dns_is_ignored") and situation.inputs.pod_network != "cilium":
         return off(name, "your Cilium sends queries to any node; give it the value loadBalancer.serviceTopology")
+    if dns_and_api.dns_state(_cluster(situation)) == INCOMPLETE and not situation.request.procedure.gives_steps:
+        return off(name, f"its DaemonSet or the Service's setting is gone; {RUN_REPAIR}")
     if _has_dns(situation) or (situation.inputs.dns_on_every_node and (situation.course.initialise or _is_unfinished_build(situation))):
         return on(name, "a lost node costs the others no DNS query")
     return off(name, f"some DNS queries fail while a node with CoreDNS is lost; {remedy(situation, 'dns_on_every_node', _dns_obstacle(situation))}")
@@ -144,7 +149,8 @@ def _api_protection(situation: Situation) -> Iterator[Protection]:
     if situation.inputs.pods_use_endpoint and (situation.is_new or _pods_use_endpoint(situation)):
         yield on(name, "their connections to the API fail over with it")
     elif _endpoint_suits(situation):
-        advice = f"let NetworkPolicies allow the endpoint, write {dns_and_api.API_INPUT}: true, and {RUN_RECONFIGURE}"
+        line = "" if situation.inputs.pods_use_endpoint else f" write {dns_and_api.API_INPUT}: true,"
+        advice = f"let NetworkPolicies allow the endpoint,{line} and {RUN_RECONFIGURE}"
         yield off(name, f"their connections to a lost API server hang for up to 45 s; {advice}")
 
 

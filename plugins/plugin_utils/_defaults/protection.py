@@ -10,6 +10,8 @@ from typing import TypedDict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
+STAYS_OFF = "this stays off, because"
+
 
 class Protection(TypedDict):
     """One protection, as it is when the run has ended."""
@@ -32,4 +34,4 @@ def remedy(situation: Situation, name: str, obstacle: str = "", run: str = RUN_R
     """What turns on the protection of an input, named without `cluster_`. `obstacle` is why its default stays off."""
     if situation.request.is_set(f"cluster_{name}"):
         return run if getattr(situation.inputs, name) else f"remove cluster_{name} from the inventory, and {run}"
-    return obstacle or run
+    return f"{STAYS_OFF} {obstacle}" if obstacle else run

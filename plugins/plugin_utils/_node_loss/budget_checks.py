@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, DEFAULT_TIMEOUT, ELECTION, GRACE, LEASE, ping_timeouts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.node_loss_inputs import LONGEST_BUDGET
@@ -143,6 +143,13 @@ def warn_of_budget(situation: Situation) -> Iterator[str]:
     """What a reconfiguration leaves undone."""
     if excluded := [host for host in timings.step(situation).awaited if not situation.hosts[host].in_run]:
         yield f"The change of {INPUT} stays half done, because this run excludes {abridged(excluded, 10)}. Run again without --limit."
+
+
+def warn_of_kept_budget(situation: Situation) -> Iterator[str]:
+    """A new endpoint may fail over more slowly than the default budget that the cluster has allows."""
+    budget = situation.inputs.node_loss_budget
+    if budget and "new endpoint" in situation.request.procedure.aspects and any(_obstacles(situation, budget)):
+        yield f"With the new endpoint, a budget of {budget} s for a lost node can mark healthy nodes as NotReady. After this run, {RUN_RECONFIGURE}."
 
 
 def warn_of_stale_caches(situation: Situation) -> Iterator[str]:

@@ -79,6 +79,10 @@ def is_turned_off(situation: Situation, addon: str) -> bool:
     return bool((situation.inputs.kubeadm_config.get(catalogue.SECTIONS[addon]) or {}).get("disabled")) or catalogue.is_skipped(addon, skipped)
 
 
+def lacks_proxy(situation: Situation) -> bool:
+    return situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
+
+
 def dns_problems(situation: Situation) -> Iterator[Problem]:
     inputs = situation.inputs
     if is_turned_off(situation, catalogue.DNS):
@@ -121,8 +125,7 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
         yield "Pods will reach the API servers by a fixed list, which keeps one that fails, until you run `ansible-playbook quorum.kubeadm.reconfigure`."
     if not (switches or situation.request.procedure.gives_steps):
         return
-    lacks_proxy = situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
-    if inputs.dns_on_every_node and situation.request.is_set(DNS_INPUT) and lacks_proxy and not dns_state(cluster or {}):
+    if inputs.dns_on_every_node and situation.request.is_set(DNS_INPUT) and lacks_proxy(situation) and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
     if inputs.pods_use_endpoint and inputs.pod_network == "cilium" and (switches or not cluster) and not own_target(cluster or {}):
         yield f"{API_INPUT}: Cilium's entity kube-apiserver will be the endpoint, so a policy that admits it to a webhook will not match the API servers."

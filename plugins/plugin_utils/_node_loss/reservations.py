@@ -143,11 +143,20 @@ def reserving(situation: Situation, given: Sequence[Patch]) -> set[str]:
     if situation.request.is_set(INPUT):
         return {host.host for host, _found in seen}
     having = {host.host for host, found in seen if has_patch(found)}
-    # A node that joins is like the others, if any is left.
-    follows = bool(having) or not any(host.state in MEMBER_STATES for host, _found in seen)
-    joining = {host for host, step in situation.course.steps.items() if follows and step in ("init", "join", "rejoin")}
+    # A machine that takes the place of a node gets its pods, and so is like it. Any other is like the rest.
+    known = {node["name"]: node.get("reserves", False) for node in situation.request.cluster["nodes"]} if situation.request.cluster else {}
+    usual, steps = bool(having) or any(known.values()), situation.course.steps
+    joining = {host.host for host, _found in seen if steps.get(host.host) in ("init", "join", "rejoin") and known.get(host.name, usual)}
     due = set(situation.hosts) if switches_defaults_on(situation) else joining
     return having | {host.host for host, found in seen if host.host in due and host.host not in having and not lacks_room(host, found, given, situation)}
+
+
+def room_needed(situation: Situation) -> dict[str, dict[str, int]]:
+    """What must still be free, in thousandths, when a member gets the default reservations."""
+    given, default = given_patches(situation), not situation.request.is_set(INPUT)
+    hosts = reserving(situation, given) if default else set()
+    new = {host.host: of_kubelet(host, host.found, given) for host in situation.members if host.host in hosts and host.found and not has_patch(host.found)}
+    return {host: {resource: _total(reserved, resource) for resource in RESOURCES} for host, reserved in new.items() if reserved}
 
 
 def check_reservations(situation: Situation) -> Iterator[Problem]:

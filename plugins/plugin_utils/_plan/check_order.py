@@ -84,7 +84,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import check_budget, check_shutdown, warn_of_budget, warn_of_stale_caches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import (
+    check_budget,
+    check_shutdown,
+    warn_of_budget,
+    warn_of_kept_budget,
+    warn_of_stale_caches,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.reservations import check_reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
@@ -307,6 +313,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += warn_of_forwarding(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []
+    warnings += warn_of_kept_budget(situation)
     warnings += warn_of_stale_caches(situation)
     warnings += dns_and_api.warn_of_dns_and_api(situation)
     warnings += warn_of_nodes(situation)

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import set_aside
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import protections, with_defaults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import left_off, protections, with_defaults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.containerd import preferred_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
@@ -298,6 +298,7 @@ def _plan(request: Request) -> Plan:
         raise Postponed
     has_primary = primary.in_run or not request.procedure.needs_hosts
     firewall = plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {})
+    protected = protections(situation)
     shared = Plan(
         inputs=without_secrets(inputs)
         | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host}
@@ -375,9 +376,9 @@ def _plan(request: Request) -> Plan:
         restore=None,
         change_endpoint=None,
         encryption=encryption.planned(situation),
-        protections=protections(situation),
+        protections=protected,
         warnings=[*not_applied, *not_forwarded, *warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
-        summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
+        summary=[*request.procedure.summary(situation), *_beside_profile(situation), *left_off(situation, protected)],
         closing=list(request.procedure.closing(situation)),
     )
     forwarded = forwarding(situation)

@@ -42,11 +42,14 @@ def test_the_plan(tmp_path):
     released = json.loads((FIXTURES / "plan.json").read_text(encoding="utf-8"))
     # Sentences for a person.
     del released["summary"]
+    released["kubeadm"]["etcd_extra_args"].append({"name": "bootstrap-defrag-threshold-megabytes", "value": "100"})
     hosts = inventory(
         vaulted_password="a password",
         cluster_calico_image_registry="registry.example.com",
         cluster_calico_version=released["pod_network"]["calico"]["version"],
         cluster_kube_proxy_config={"mode": "nftables"},
+        cluster_node_loss_budget=0,
+        cluster_kubelet_serving_certificates=False,
         cluster_proxy_dead_interval=released["proxy_timings"]["dead_interval"],
     )
     tasks = [

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     WALKS,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import reservations, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.summary import summary
@@ -37,5 +37,10 @@ RECONFIGURE = Procedure(
     needs_containerd=lambda _situation, visited: visited,
     losses=checks.losses,
     summary=summary,
-    planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation) or timings.needs_another_step(situation)}},
+    planned=lambda situation: {
+        "reconfigure": {
+            "further": token_issuers.needs_another_step(situation) or timings.needs_another_step(situation),
+            "room": reservations.room_needed(situation),
+        }
+    },
 )

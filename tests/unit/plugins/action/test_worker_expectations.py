@@ -88,7 +88,8 @@ def sources(path):
         (r"(?:found\.node|\w_node|node_facts)", [*worker_view.FACTS, "uploads"]),
         # The last two are read only on control planes and etcd hosts.
         (r"(?<![\w.])node", [*worker_view.NODE, *worker_view.IDENTITY, "encryption", "cluster_configuration"]),
-        (r"\bplan", [*worker_view.COMMON, *worker_view.BY_HOST, *worker_view.HOST_LISTS, "nodes", "proxies", "metrics.addresses"]),
+        # Only control planes get encryption keys.
+        (r"\bplan", [*worker_view.COMMON, *worker_view.BY_HOST, *worker_view.HOST_LISTS, "nodes", "proxies", "metrics.addresses", "encryption.holders"]),
     ],
     ids=["facts", "node", "plan"],
 )

@@ -6,19 +6,28 @@
 from __future__ import annotations
 
 import copy
+from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import DEPLOYMENT, OWN_SLICE, SERVICE, state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.modules.node_room import require_room
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import with_defaults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, reservations, timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import warn_of_kept_budget
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import protection_lines
 
-from .test_cluster_plan import CONTROL_PLANES, SIX, living, plan
-from .test_node_loss_budget import CLUSTER, arguments, built, visit
+from .test_cluster_plan import CONTROL_PLANES, SIX, living, plan, request
+from .test_node_loss_budget import CLUSTER as WITHOUT_PROXY
+from .test_node_loss_budget import arguments, built, visit
 
+CLUSTER = {**WITHOUT_PROXY, "addons": {**WITHOUT_PROXY["addons"], "kube-proxy": "registry.k8s.io/kube-proxy:v1.37.2"}}
 NAMES = ("node_loss_budget", "dns_on_every_node", "pods_use_endpoint", "orderly_shutdown", "kubelet_serving_certificates")
 BALANCED = {"cluster_endpoint_type": "load_balancer"}
 UNNAMED = {"cluster_endpoint_address": ""}
@@ -150,13 +159,48 @@ def test_a_full_node_alone_stays_without_reservations(is_by_requests):
 
 def test_a_node_that_joins_is_like_the_others():
     found, cluster = protected()
-    assert "w3" in reserved(existing("site", {**found, "w3": living("w3")["w3"]}, cluster))
+    assert "w3" in reserved(existing("site", {**found, "w3": living("w3")["w3"]}, {**cluster, "nodes": cluster["nodes"][:-1]}))
     assert reserved(existing("site", living("w3"))) == set()
+
+
+def test_a_machine_that_replaces_a_node_is_like_that_node():
+    cluster = {**CLUSTER, "nodes": [{**node, "reserves": node["name"] == "w2", "ready": node["name"] not in ("w2", "w3")} for node in CLUSTER["nodes"]]}
+    assert reserved(existing("site", living("w2", "w3"), cluster)) == {"w2"}
+
+
+def test_the_room_of_a_node_is_checked_again_at_its_visit():
+    needed = existing("reconfigure")["reconfigure"]["room"]["w1"]
+    assert needed["cpu"] == 140
+    assert existing("reconfigure", *protected())["reconfigure"]["room"] == {}
+
+    def api(cpu):
+        node = {"metadata": {"name": "w1"}, "status": {"allocatable": {"cpu": "2", "memory": "64Gi"}}}
+        spec = {"nodeName": "w1", "containers": [{"resources": {"requests": {"cpu": cpu}}}]}
+        pod = {"metadata": {"namespace": "shop", "name": "db", "creationTimestamp": ""}, "spec": spec, "status": {"phase": "Running"}}
+        return SimpleNamespace(pages=lambda path, _selector: [node if path.endswith("nodes") else pod])
+
+    require_room(api("1860m"), "w1", needed)
+    with pytest.raises(Refused, match="w1 has got more pods"):
+        require_room(api("1861m"), "w1", needed)
+
+
+def test_the_security_profile_counts_as_set():
+    made = plan(inputs={"cluster_security_profile": "hardened", "cluster_kubelet_config": {"serverTLSBootstrap": True}})
+    assert made["kubelet_certificates"]["requested"]
+
+
+def test_dns_stays_off_without_kube_proxy_and_is_reported_when_damaged():
+    assert existing("reconfigure", cluster=WITHOUT_PROXY)["inputs"]["dns_on_every_node"] is False
+    found, cluster = protected()
+    cluster["dns_and_api"]["dns"] = "incomplete"
+    assert "quorum.kubeadm.repair" in off(existing("verify", found, cluster))["DNS on every node"]
 
 
 def test_an_obstacle_in_the_cluster_keeps_dns_as_it_is():
     cluster = {**CLUSTER, "dns_and_api": {"dns": "", "api": {}, "pings": {}, "dns_obstacles": ["no room on w2"]}}
-    assert existing("reconfigure", cluster=cluster)["inputs"]["dns_on_every_node"] is False
+    made = existing("reconfigure", cluster=cluster)
+    assert made["inputs"]["dns_on_every_node"] is False
+    assert [line.endswith("no room on w2.") for line in made["summary"] if "stays off" in line] == [True]
     assert off(existing("verify", cluster=cluster))["DNS on every node"].endswith("no room on w2")
 
 
@@ -205,6 +249,13 @@ def test_a_change_to_a_load_balancer_lists_the_api_servers():
     found, cluster = protected()
     made = existing("verify", found, {**cluster, "endpoint": "api.lab.test:6443"}, inputs=BALANCED)
     assert dns_and_api.work(made, cluster, "move_api") == {"api": "endpoint", "addresses": [f"198.18.64.1{number}" for number in "123"], "port": 6443}
+
+
+def test_a_change_to_a_load_balancer_warns_of_the_short_budget():
+    found, cluster = protected()
+    made = request(found=found, cluster=cluster, procedure="change_endpoint", inputs=BALANCED)
+    (warning,) = warn_of_kept_budget(with_defaults(look(made, read_inputs(made.variables))))
+    assert "20 s" in warning
 
 
 def test_a_new_cluster_has_one_thing_left_to_do():

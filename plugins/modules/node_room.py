@@ -1,0 +1,72 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check that a node has room."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_room
+short_description: Check that a node has room for reservations
+version_added: 0.25.0
+author: Quorum contributors (@quorum)
+description:
+  - Fails if the requests of a node's pods leave less free than is needed. A kubelet that restarted with larger reservations would end some of them.
+  - Runs on a control plane, and asks its API server.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
+options:
+  node:
+    description: The name of the Node.
+    type: str
+    required: true
+  needed:
+    description: C(cpu) and C(memory), in thousandths of CPUs and bytes.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Check that a tenth of a CPU is free
+  quorum.kubeadm.node_room:
+    node: w1
+    needed: {cpu: 100}
+"""
+
+RETURN = r"""
+"""
+
+from collections.abc import Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
+
+TIMEOUT = 120
+
+
+def require_room(kubectl: Kubectl, name: str, needed: Mapping[str, int]) -> None:
+    """Raise Refused if it has too little."""
+    nodes, pods = kubectl.pages("/api/v1/nodes", f"metadata.name={name}"), kubectl.pages("/api/v1/pods", f"spec.nodeName={name},{ACTIVE}")
+    for load in pod_demands(nodes, pods)["nodes"].values():
+        if any(load["free"][resource] < int(amount) for resource, amount in needed.items()):
+            raise Refused(f"{name} has got more pods since the plan, which reservations would end. Run again: it then stays without reservations.")
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec={"node": {"type": "str", "required": True}, "needed": {"type": "dict", "required": True}}, supports_check_mode=True)
+    with failing(module):
+        require_room(local_kubectl(Deadline(TIMEOUT)), module.params["node"], module.params["needed"])
+    module.exit_json(changed=False)
+
+
+if __name__ == "__main__":
+    main()
