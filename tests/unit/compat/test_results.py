@@ -49,6 +49,8 @@ def test_the_plan(tmp_path):
         cluster_calico_version=released["pod_network"]["calico"]["version"],
         cluster_kube_proxy_config={"mode": "nftables"},
         cluster_node_loss_budget=0,
+        # A generated key is named after the time.
+        cluster_encryption_provider="identity",
         cluster_kubelet_serving_certificates=False,
         cluster_proxy_dead_interval=released["proxy_timings"]["dead_interval"],
     )
