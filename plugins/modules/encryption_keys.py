@@ -13,6 +13,7 @@ version_added: 0.25.0
 author: Quorum contributors (@quorum)
 description:
   - Runs on a control plane. Every key that its API server has had stays in C(/etc/kubernetes/api-server/encryption-keys.json), for earlier snapshots.
+    So do those of O(secrets), but for a first one that is yet to replace another key.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.internal

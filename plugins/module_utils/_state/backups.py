@@ -65,7 +65,7 @@ def last_written(path: str) -> float:
 
 def _backup_path(file: TextFile) -> Path | None:
     """Return where the present content has to be copied to; None where replacing it loses nothing."""
-    # Retired keys must not stay on the disk, and the plan refuses a file at this path that somebody else wrote.
+    # The keyring keeps its keys, and the plan refuses a file at this path that somebody else wrote.
     if file.path == ENCRYPTION_FILE or not os.path.isfile(file.path):
         return None
     content = Path(file.path).read_bytes()

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import (
     FILE,
     IDENTITY,
+    KEY_SIZES,
     KEYRING,
     KMS,
     UNMADE,
@@ -112,7 +113,7 @@ def generate(layout: Layout, root: Path) -> bool:
 
 
 def write(layout: Layout, offered: Secrets, given: Secrets, root: Path, check_mode: bool) -> bool:
-    """Give the API server these providers, and return whether anything changes. Of the inventory's keys, `given`, only those in use stay on the host."""
+    """Give the API server these providers, and return whether anything changes. The keyring also gets the inventory's keys, `given`."""
     secrets, path = {**held(root), **offered}, root / FILE[1:]
     try:
         text = configuration(layout, {**given, **secrets})
@@ -121,8 +122,11 @@ def write(layout: Layout, offered: Secrets, given: Secrets, root: Path, check_mo
         if check_mode:
             return True
         raise
+    # While another key writes, the first one waits for a rotation, which would take it for a retired one.
+    waiting = any(one["kind"] in KEY_SIZES for providers in layout.values() for one in providers[:1])
+    earlier = {key: given[key] for key in list(given)[int(waiting) :] if key not in secrets}
     # First, so that a killed run loses no key that leaves the file.
-    changed = _keep({**secrets, **secrets_in(text)}, layout, root, check_mode)
+    changed = _keep({**earlier, **secrets, **secrets_in(text)}, layout, root, check_mode)
     pending = text_files.unwritten([TextFile(str(path), text, 0o600)])
     for file, _found in () if check_mode else pending:
         with backups.recording([path]):

@@ -87,3 +87,11 @@ def test_a_damaged_keyring_is_kept(tmp_path: Path) -> None:
     (tmp_path / KEYRING[1:]).write_text('{"keys": [')
     give(BY_OWN, tmp_path, tmp_path)
     assert [path.read_text() for path in (tmp_path / "store/backups").rglob("encryption-keys.json.*")] == ['{"keys": [']
+
+
+def test_the_keyring_gets_the_inventorys_earlier_keys_but_none_that_waits_for_a_rotation(tmp_path: Path) -> None:
+    earlier, coming = ({"name": name, "secret": OWN["secret"]} for name in ("earlier", "coming"))
+    assert [give(BY_OWN, tmp_path, tmp_path, coming, OWN, earlier) for _run in range(2)] == [True, False]
+    assert set(encryption_keys.held(tmp_path)) == set(by_mark([OWN, earlier]))
+    give({"secrets": [PLAIN]}, tmp_path, tmp_path, coming)
+    assert set(encryption_keys.held(tmp_path)) == set(by_mark([coming, OWN, earlier]))
