@@ -45,7 +45,7 @@
         dest: /var/lib/quorum.kubeadm/archived.json
         content: "{{ {'taken': snapshot.taken} | to_json }}"
         mode: "0644"
-      when: snapshot.taken is defined and found.node.api_ready | default(false) and not ansible_check_mode
+      when: plan.records_archive and snapshot.taken is defined and found.node.api_ready | default(false) and not ansible_check_mode
       # The archive is good all the same.
       failed_when: false
       ignore_unreachable: true

@@ -71,7 +71,10 @@ MEANINGS = {
     "restore_identity": ("", "The file on the controller with the secret age key. Required for an uploaded archive."),
     "restore_over": ("", "The cluster's name, as confirmation. Required if the cluster still runs."),
     "skip_drain": (NO, "Whether to drain no node. Pods are then interrupted where they are, whatever their budgets say."),
-    "snapshot_encrypt": ("`true`", "Whether to encrypt the archive with the vault password. An unencrypted one gives its reader full control of the cluster."),
+    "snapshot_encrypt": (
+        "`true`; without a vault password, `false` in a default directory that has no encrypted archive",
+        "Whether to encrypt the archive with the vault password. An unencrypted one gives its reader full control of the cluster.",
+    ),
     "stop_after": ("", "The number of nodes after which the run [stops cleanly](operations/gates.md#stop-early)."),
     "stop_before": ("", "The time before which the run [stops cleanly](operations/gates.md#stop-early): `05:30`, or an ISO date and time."),
     "upgrade_trial": (NO, "Whether to run only the control plane of the next minor version, in emulation of the present one, so that it can be rolled back."),

@@ -133,7 +133,8 @@ def test_one_file_builds_a_cluster_behind_a_load_balancer_whose_check_is_observe
     first_ten_minutes(cluster, tmp_path, "cloud", BALANCER.address).says("notices only a closed port.* port 16445")
     assert protections_off(cluster) == {LEFT_TO_DO, "load balancer check"}
     add_balancer(lab, **REPORTER)
-    cluster.run("snapshot")
+    # The default directory would not count where the tests run in a container.
+    cluster.run("snapshot", cluster_snapshot_directory=tmp_path / "archives", snapshot_encrypt=False)
     checks.assert_no_request_lost(cluster.run("renew_certificates", "--limit=cp2", renew_all="yes")).says("cp2.* load balancer")
     assert protections_off(cluster) == set()
 

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice, former_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.address_choice import Candidate, Choice, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 
 Key = TypeVar("Key")
@@ -38,6 +39,8 @@ OTHER_KUBERNETES = {
     "k0s": ("k0s", "k0s stop && k0s reset"),
 }
 
+# PROC_PID_INIT_INO in include/linux/proc_ns.h: the PID namespace of a machine that is no container.
+ROOT_PID_NAMESPACE = "4026531836"
 
 NO_ETCD = EtcdFacts(ca_hash=None, has_ca_key=False, dedicated=False, name=None, address=None)
 
@@ -389,3 +392,9 @@ def leaving_hosts(request: Request, hosts: Sequence[Host]) -> list[Host]:
         *(replace(host, control_plane=host.control_plane or host.state == "control_plane" or host.name in serving) for host in known),
         *(stranger for stranger in strangers if stranger),
     ]
+
+
+def runs_controller(host: Host, run: Run) -> bool:
+    """Whether a run is a process of this host, or of a container on it. A node that is a container on the controller has its boot ID too."""
+    condition = host.found["condition"] if host.found else None
+    return bool(condition and run.boot and condition.get("boot_id") == run.boot and condition["pid_namespace"] in (ROOT_PID_NAMESPACE, run.namespace))

@@ -278,6 +278,7 @@ class Plan(TypedDict):
     change_endpoint: dict[str, Any] | None
     encryption: PlannedEncryption
     encrypts_archive: NotRequired[bool]
+    records_archive: NotRequired[bool]
     protections: list[Protection]
     warnings: list[str]
     summary: list[str]

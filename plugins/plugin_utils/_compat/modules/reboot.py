@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.before_hooks import check_controller
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.plan import ROOT_PID_NAMESPACE, todo
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import ROOT_PID_NAMESPACE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.plan import todo
 
 __all__ = [
     "ROOT_PID_NAMESPACE",

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,8 +13,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import warn_of_restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+# What Docker and Podman put into a container, and what systemd, Kubernetes and AWX put into its environment.
+CONTAINER_FILES = (Path("/.dockerenv"), Path("/run/.containerenv"))
+CONTAINER_VARIABLES = ("container", "KUBERNETES_SERVICE_HOST", "AWX_PRIVATE_DATA_DIR")
 
 
 def encrypts(situation: Situation) -> bool:
@@ -24,6 +30,16 @@ def encrypts(situation: Situation) -> bool:
     if request.vault or request.is_set("cluster_snapshot_directory"):
         return True
     return any(one and one["encrypted"] for one in map(description_of, Path(situation.inputs.snapshot_directory).glob("*.tar")))
+
+
+def why_no_backup(situation: Situation) -> str:
+    """Why the archive may not outlast the control planes; empty if it does."""
+    if own := next((host.host for host in situation.control_planes if runs_controller(host, situation.request.own_run)), None):
+        return f"Ansible runs on {own}, so it stays there. Copy it away, run from another machine, or set cluster_snapshot_destination"
+    in_container = any(path.exists() for path in CONTAINER_FILES) or any(name in os.environ for name in CONTAINER_VARIABLES)
+    if in_container and not situation.request.is_set("cluster_snapshot_directory"):
+        return "Ansible runs in a container, with which it may disappear. Set cluster_snapshot_directory to a directory that lasts"
+    return ""
 
 
 def check_archiving(situation: Situation) -> Iterator[Problem]:
@@ -43,5 +59,9 @@ def check_archiving(situation: Situation) -> Iterator[Problem]:
 
 def warnings(situation: Situation) -> Iterator[str]:
     yield from warn_of_restore(situation)
+    if not encrypts(situation):
+        yield "The archive is unencrypted, and holds the cluster's keys: whoever reads it controls the cluster. A vault password encrypts it."
+    if why := why_no_backup(situation):
+        yield f"The archive does not count as a backup off the control planes: {why}."
     if not situation.etcd.ours:
         yield "Someone else operates etcd, so restore cannot use this archive. docs/operations/backup.md says how to take the snapshot out of it."

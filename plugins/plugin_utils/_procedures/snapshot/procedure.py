@@ -18,7 +18,7 @@ SNAPSHOT = Procedure(
     words=("snapshot_encrypt",),
     switches=("snapshot_encrypt",),
     checks=(check_words, checks.check_archiving),
-    planned=lambda situation: {"encrypts_archive": checks.encrypts(situation)},
+    planned=lambda situation: {"encrypts_archive": checks.encrypts(situation), "records_archive": not checks.why_no_backup(situation)},
     warnings=checks.warnings,
     needs_stacked_etcd=lambda _situation, _visited: "snapshot reads the member on a control plane",
 )
