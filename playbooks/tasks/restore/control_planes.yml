@@ -52,14 +52,15 @@
         path: /var/lib/quorum.kubeadm
         state: directory
         mode: u+rwx
-      when: node.control_plane and __restore_staged.record is defined
+      when: (node.control_plane or node.runs_etcd) and __restore_staged.record is defined
 
+    # It also keeps the timer on each host of etcd from deleting the snapshot.
     - name: Record which data the API servers have to serve
       ansible.builtin.copy:
         content: "{{ __restore_staged.record | combine({'named': plan.words.restore | string}) | to_json }}\n"
         dest: /var/lib/quorum.kubeadm/unfinished-restore.json
         mode: "0600"
-      when: node.control_plane and __restore_staged.record is defined
+      when: (node.control_plane or node.runs_etcd) and __restore_staged.record is defined
 
     - name: Start the members of the dedicated etcd
       ansible.builtin.include_tasks: ../etcd/members.yml

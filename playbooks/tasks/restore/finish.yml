@@ -32,6 +32,15 @@
   when: not ansible_check_mode
   register: __recovery_ended
 
+- name: Delete the record of the restore on the etcd hosts
+  ansible.builtin.file:
+    path: /var/lib/quorum.kubeadm/unfinished-restore.json
+    state: absent
+  loop: "{{ plan.etcd_hosts | list }}"
+  delegate_to: "{{ item }}"
+  run_once: true
+  when: hostvars[item].found.node is defined
+
 - name: Delete the record of the restore
   ansible.builtin.file:
     path: /var/lib/quorum.kubeadm/unfinished-restore.json

@@ -44,6 +44,11 @@ def _cluster(path: Path) -> bytes | None:
     return None
 
 
+def is_same_cluster(one: Path, other: Path) -> bool:
+    """Whether two databases are known to be of one cluster."""
+    return (uid := _cluster(one)) is not None and uid == _cluster(other)
+
+
 def replaced(new: Path, prefix: str, keep: int, others: Iterable[Path] = ()) -> list[Path]:
     """Return the snapshots of a prefix beyond the newest ones, the parts of any that were cut short, and `others`.
 
@@ -56,12 +61,29 @@ def replaced(new: Path, prefix: str, keep: int, others: Iterable[Path] = ()) -> 
     return list(dict.fromkeys([*earlier[max(keep - 1, 0) :], *parts, *(path for path in others if _cluster(path) in ours)]))
 
 
+def _allowance(directory: Path, used: int) -> float:
+    """The bytes that snapshots may take, which take `used` now."""
+    disk = shutil.disk_usage(directory)
+    return min(MOST * disk.total, max(LEAST * disk.total, used + disk.free - FREE * disk.total))
+
+
+def shortened_reach(directory: Path, prefix: str) -> int | None:
+    """Return the whole days that `thinned` has room for at the size of the newest snapshot, if they are fewer than DAYS."""
+    # The timer may delete one meanwhile.
+    with contextlib.suppress(OSError):
+        sizes = [path.stat().st_size for path in sorted(directory.glob(f"{prefix}{TIME}.db"))]
+        # The newest and the first of today reach back no day.
+        if sizes and sizes[-1] and (days := int(_allowance(directory, sum(sizes)) // sizes[-1]) - 2) < DAYS:
+            return max(days, 0)
+    return None
+
+
 def thinned(new: Path, prefix: str) -> list[Path]:
     """Return what `replaced` would, but for the recent ones and one of each day, as far as the disk has room. The hours give way before the days."""
     others = replaced(new, prefix, 1)
     own = [new, *(path for path in others if path.suffix == ".db")]
-    sizes, disk = {path: path.stat().st_size for path in own}, shutil.disk_usage(new.parent)
-    left = min(MOST * disk.total, max(LEAST * disk.total, sum(sizes.values()) + disk.free - FREE * disk.total)) - sizes[new]
+    sizes = {path: path.stat().st_size for path in own}
+    left = _allowance(new.parent, sum(sizes.values())) - sizes[new]
     kept = {new}
     for path in (*one_a_day(reversed(own), lambda path: path.name.removeprefix(prefix).partition("T")[0], DAYS), *own[:RECENT]):
         if path not in kept and sizes[path] <= left:

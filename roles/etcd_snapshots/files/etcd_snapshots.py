@@ -2,7 +2,7 @@
 
 usage: etcd-snapshots DIRECTORY KEEP METRICS_FILE
 
-With a KEEP of 0, they are thinned out and reach back a week.
+With a KEEP of 0, they are thinned out and reach back a week, if the disk has room.
 
 All control planes start at the same time, by the same timer. etcd's own lock lets one after the other work, so at any moment at most one member has to
 read all of its database beside its work. Without a majority etcd gives no lock; then it serves nobody, and its data may be the last.
@@ -19,8 +19,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, NoRoomError, SnapshotError, fetch, surplus
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import (
+    is_same_cluster,
+    replaced,
+    require_room_for_pods,
+    require_usable,
+    thinned,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_directories
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too (cmd/kubeadm/app/phases/etcd/local.go).
 ENDPOINT = "https://127.0.0.1:2379"
@@ -81,9 +88,9 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
 
     def may_pass(error: Exception) -> bool:
         if isinstance(error, NoRoomError):
-            # Something else has filled the disk since the last one.
+            # Something else has filled the disk since the last one. If that is another cluster's, these may be the last of it.
             there = [path for path in surplus(directory, PREFIX, 0, TIME) if path.suffix == ".db"]
-            return bool(there) and prune(there[0], keep)
+            return bool(there) and is_same_cluster(there[0], read_directories(Path("/")).database) and prune(there[0], keep)
         return isinstance(error, (SnapshotError, EtcdError, OSError))
 
     path, began, now, size = retrying(lambda: take(directory), may_pass, Deadline(PATIENCE), PAUSE)

@@ -14,10 +14,15 @@ from typing import Any
 from unittest import mock
 
 import pytest
+import yaml
+from jinja2 import Environment
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock, scheduled_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents
+from ansible_collections.quorum.kubeadm.tests.unit.plugins.module_utils.test_snapshot_retention import OF_A_CLUSTER, taken
 
+COPY, FILE = "ansible.builtin.copy", "ansible.builtin.file"
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"
 SPEC = importlib.util.spec_from_file_location("etcd_snapshots_program", SOURCE)
 assert SPEC is not None and SPEC.loader is not None
@@ -126,5 +131,29 @@ def test_a_second_attempt(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, error
 
     for name, value in {"take": take, "require_usable": mock.Mock(), "PAUSE": 0, "UNFINISHED_RESTORE": tmp_path / ("" if restoring else "none")}.items():
         monkeypatch.setattr(program, name, value)
+    monkeypatch.setattr(program, "is_same_cluster", lambda *_files: True)
     program.main(tmp_path, 1, tmp_path / "metrics")
     assert [day for day, path in paths.items() if path.exists()] == left
+
+
+@pytest.mark.parametrize(("running", "left"), [("same", [2]), ("another", [1, 2]), ("unreadable", [1, 2])])
+def test_only_the_running_clusters_snapshots_make_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, running: str, left: list[int]) -> None:
+    paths, database = {day: taken(tmp_path, day) for day in (1, 2)}, tmp_path / "db"
+    another = OF_A_CLUSTER.replace(str(snapshot_contents.read(paths[1]).uid).encode(), b"00000000-0000-0000-0000-000000000000")
+    database.write_bytes({"same": OF_A_CLUSTER, "another": another, "unreadable": b""}[running])
+    monkeypatch.setattr(program, "read_directories", lambda _root: mock.Mock(database=database))
+    for name, value in {"take": mock.Mock(side_effect=program.NoRoomError("full")), "PAUSE": 0, "UNFINISHED_RESTORE": tmp_path / "none"}.items():
+        monkeypatch.setattr(program, name, value)
+    with pytest.raises(program.NoRoomError):
+        program.main(tmp_path, 1, tmp_path / "metrics")
+    assert [day for day, path in paths.items() if path.exists()] == left
+
+
+def test_a_restore_keeps_a_dedicated_etcd_host_from_pruning_until_it_ends() -> None:
+    tasks = SOURCE.parents[3] / "playbooks/tasks/restore"
+    begun, ended = yaml.safe_load((tasks / "control_planes.yml").read_text())[0]["block"], yaml.safe_load((tasks / "finish.yml").read_text())
+    guard = program.UNFINISHED_RESTORE
+    writing = [task for task in begun if {str(guard), str(guard.parent)} & {*map(str, {**task.get(COPY, {}), **task.get(FILE, {})}.values())}]
+    etcd_host = {"node": {"control_plane": False, "runs_etcd": True}, "__restore_staged": {"record": {}}}
+    assert [Environment().compile_expression(task["when"])(**etcd_host) for task in writing] == [True, True]
+    assert any(task.get(FILE) == {"path": str(guard), "state": "absent"} and "plan.etcd_hosts" in task.get("loop", "") for task in ended)

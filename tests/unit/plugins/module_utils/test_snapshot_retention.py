@@ -98,3 +98,11 @@ def test_no_snapshot_causes_disk_pressure(tmp_path: Path, monkeypatch: pytest.Mo
     else:
         with pytest.raises(NoRoomError):
             require_room_for_pods(tmp_path, 10, 1)
+
+
+@pytest.mark.parametrize(("total", "others", "days"), [(1000, 0, None), (90, 0, None), (80, 0, 6), (100, 77, 1), (27, 0, 0), (160, 132, 0)])
+def test_the_days_that_a_disk_has_room_for(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, total: int, others: int, days: int | None) -> None:
+    assert snapshot_retention.shortened_reach(tmp_path, "timer-") is None
+    oldest = after_hours(tmp_path, monkeypatch, range(240), total, others)[0]
+    assert snapshot_retention.shortened_reach(tmp_path, "timer-") == days
+    assert (239 - oldest) // 24 == (7 if days is None else days)
