@@ -93,6 +93,11 @@ options:
     type: bool
     default: false
     version_added: 0.17.0
+  stored_secrets:
+    description: Whether to ask etcd if it has a Secret that is not encrypted.
+    type: bool
+    default: false
+    version_added: 0.25.0
   etcd_revision:
     description: Whether to read the revision of etcd's data.
     type: bool
@@ -365,6 +370,7 @@ node:
           somebody else has written it.
         - C(own_layout) has the same of another file, if the flag names one.
         - C(keyring) has the name and the mark of each key that M(quorum.kubeadm.encryption_keys) keeps here.
+        - C(has_plain_secret), with O(stored_secrets), says whether etcd has a Secret that is not encrypted; None if etcd did not answer.
       type: dict
       sample:
         flag: /etc/kubernetes/api-server/encryption.json
@@ -495,7 +501,7 @@ node:
       description:
         - What is known of the snapshots of etcd that the role P(quorum.kubeadm.etcd_snapshots#role) lets this host take - whether they are C(scheduled),
           when the
-          C(last) was complete, and whether the last attempt has C(failed).
+          C(last) was complete, and whether the last attempt has C(failed). C(room_for_days) is there if the disk has no room for a week of them.
       type: dict
       sample: {scheduled: true, last: "2026-11-28T17:00:04Z", failed: false}
     snapshot:
@@ -649,7 +655,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY as SNAPSHOTS, read_scheduled
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import has_plain_secret
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import shortened_reach
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
@@ -847,6 +855,7 @@ def node(
     unused_second_address: str | None = None,
     thorough: bool = False,
     unused_addresses: Iterable[str] = (),
+    stored_secrets: bool = False,
 ) -> dict[str, Any]:
     """Read the node."""
     # First, so that all else is read after cloud-init has finished.
@@ -880,6 +889,11 @@ def node(
     routes = machine.parse_routes(text_if_readable(root / "proc/net/route"), text_if_readable(root / "proc/net/ipv6_route"))
     default_interface = machine.interface_of(interfaces, outward)
     kernel = os.uname()
+    encryption, snapshots = encryption_at_rest.read(root), read_scheduled(runner, root)
+    if stored_secrets and serves and encryption["flag"] == encryption_at_rest.FILE:
+        encryption["has_plain_secret"] = has_plain_secret(root)
+    if (days := shortened_reach(root / SNAPSHOTS, "timer-")) is not None:
+        snapshots["room_for_days"] = days
     return {
         "system": machine.parse_os_release(text_if_readable(root / "etc/os-release"), kernel.machine),
         "hostname": socket.gethostname(),
@@ -937,7 +951,7 @@ def node(
         "reserved": read_reserved(root),
         "lacks_reconciler": lacks_reconciler(root),
         "has_ca_key": (root / certificates_dir(root) / "ca.key").exists(),
-        "encryption": encryption_at_rest.read(root),
+        "encryption": encryption,
         "api_ready": serves,
         "api_problem": problem,
         "package_proxy": package_proxy.is_configured(root),
@@ -954,7 +968,7 @@ def node(
         # Nothing else restarts them.
         "reboot_required": reboot.result() or (reboot_hint and bool(replaced.result())),
         "resolved": meant.result() if meant else None,
-        "snapshots": read_scheduled(runner, root),
+        "snapshots": snapshots,
         "renewal": read_renewal(runner, root),
         "uploads": read_uploads(runner, root, thorough),
         "orderly_shutdown": (root / "etc/systemd/system/quorum-shutdown.service").exists(),
@@ -994,6 +1008,7 @@ def main() -> None:
             "snapshot": {"type": "path"},
             "endpoint_use": {"type": "bool", "default": False},
             "thorough": {"type": "bool", "default": False},
+            "stored_secrets": {"type": "bool", "default": False},
             "etcd_revision": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

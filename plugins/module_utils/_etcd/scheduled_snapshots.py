@@ -24,6 +24,8 @@ ARCHIVED = "var/lib/quorum.kubeadm/archived.json"
 class _OfSchedules(TypedDict, total=False):
     due: str | None
     """When the one after the last is to be taken. Only a host with the timer has this key."""
+    room_for_days: int
+    """How far back they can reach, if the disk has no room for a week."""
     archived: str
     """When the last archive was taken that `snapshot` has written on a controller."""
 

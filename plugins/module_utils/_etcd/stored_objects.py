@@ -73,13 +73,21 @@ def prefix_of(root: Path) -> str:
     return external.key_prefix(flag(text_of(root / API_SERVER_MANIFEST), "etcd-prefix"))
 
 
-def read_objects(root: Path) -> tuple[str, Iterator[tuple[str, bytes]]]:
+def read_objects(root: Path, directory: str = "") -> tuple[str, Iterator[tuple[str, bytes]]]:
     """Return the prefix of this host's API server and everything below it, read with that server's own endpoints and certificate."""
     manifest = text_of(root / API_SERVER_MANIFEST)
     prefix, files = prefix_of(root), {field: flag(manifest, name) for field, name in FILE_FLAGS.items()}
     overrides = [one.partition("#")[2].split(";") for one in (flag(manifest, "etcd-servers-overrides") or "").split(",") if one]
     stores = dict.fromkeys(tuple(filter(None, urls)) for urls in [(flag(manifest, "etcd-servers") or "").split(","), *overrides])
-    return prefix, (pair for urls in stores for pair in Reader(urls, lambda: external.client(files, root)).below(prefix))
+    return prefix, (pair for urls in stores for pair in Reader(urls, lambda: external.client(files, root)).below(prefix + directory))
+
+
+def has_plain_secret(root: Path) -> bool | None:
+    """None if etcd does not answer."""
+    try:
+        return any(not value.startswith(ENCRYPTED) for _key, value in read_objects(root, "/secrets")[1])
+    except (EtcdError, OSError):
+        return None
 
 
 def _reads(provider: Provider, value: bytes) -> bool:

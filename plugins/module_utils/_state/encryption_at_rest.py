@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, API_SERVER_MANIFEST, flag
 
 FILE = f"/{API_SERVER_FILES}/encryption.json"
-# Every key that the file has had, since earlier snapshots need them. See encryption_keys.py.
+# Every key that the file has had, and the earlier ones of the inventory, since earlier snapshots need them. See encryption_keys.py.
 KEYRING = f"/{API_SERVER_FILES}/encryption-keys.json"
 # How the names of the keys begin that the collection generates, and the mark of one that is only planned.
 GENERATED, UNMADE = "generated-", "new"
@@ -53,6 +53,8 @@ PLAIN = Provider(kind=IDENTITY, name="", mark="")
 class _OwnersFile(TypedDict, total=False):
     keyring: List[List[str]]
     """The name and the mark of each key in KEYRING, the oldest first."""
+    has_plain_secret: Optional[bool]
+    """Whether etcd has a Secret that is not encrypted, if node_info was asked; None if etcd did not answer."""
     own_layout: Layout
     """What is in the file that the flag names, if that is the owner's and can be understood."""
     host_path: str

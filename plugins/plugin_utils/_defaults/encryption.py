@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, PLAIN, Layout, readers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, PLAIN, Layout, layout_in, readers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection, off, on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
@@ -31,7 +32,19 @@ def _afterwards(situation: Situation) -> list[Layout]:
 def _restores_plain(situation: Situation) -> bool:
     """Whether the run restores a snapshot that may be from before the encryption."""
     snapshot = situation.request.restoration.snapshot if situation.request.restoration else None
-    return snapshot is not None and not (snapshot.get("encryption_keys") or "secrets" in snapshot.get("encrypted", {}))
+    if snapshot is None or "secrets" in snapshot.get("encrypted", {}):
+        return False
+    return all(readers("secrets", layout_in(text))[:1] in ([], [PLAIN]) for text in snapshot["encryption"].values())
+
+
+def _has_plain(situation: Situation) -> bool | None:
+    """Whether etcd has a plain Secret when the run has ended; None if it did not answer. The API servers' files say only how the next one is written."""
+    if situation.request.restoration:
+        return _restores_plain(situation)
+    if situation.course.initialise or "new key" in situation.request.procedure.aspects:
+        return False
+    seen = [host.found["encryption"].get("has_plain_secret") for host in situation.control_planes if host.found]
+    return max((one for one in seen if one is not None), default=None)
 
 
 def protections(situation: Situation) -> Iterator[Protection]:
@@ -43,11 +56,16 @@ def protections(situation: Situation) -> Iterator[Protection]:
             yield on(NAME, "as your own EncryptionConfiguration says")
         else:
             yield off(NAME, f"{COST}: put a key first for `secrets` in your own EncryptionConfiguration")
+    elif encryption.lost_everywhere(situation):
+        yield off(NAME, f"{FILE} is lost or damaged, and no API server starts without it: {RUN_REPAIR}")
+    elif encrypts and _has_plain(situation):
+        yield off(NAME, f"new ones are, but whoever reads etcd's files or a snapshot reads the older ones: run {ROTATE}")
+    elif encrypts and _has_plain(situation) is None:
+        yield off(NAME, "new ones are, but etcd did not show whether the older ones are: check its health")
     elif encrypts:
         key = "your KMS" if writers[0]["kind"] == KMS else f"the key {writers[0]['name']}, which is on the control planes and in every archive"
         has_earlier = any(one not in (writers[0], PLAIN) for made in layouts for one in readers("secrets", made))
-        is_mixed = has_earlier or _restores_plain(situation)
-        yield on(NAME, f"by {key}" + (f"; older Secrets stay as they were stored until you run {ROTATE}" if is_mixed else ""))
+        yield on(NAME, f"by {key}" + (f"; older Secrets stay as they were stored until you run {ROTATE}" if has_earlier else ""))
     elif inputs.encryption_provider == IDENTITY:
         yield off(NAME, f"{COST}: delete `cluster_encryption_provider: {IDENTITY}`")
     elif "secrets" not in inputs.encryption_resources:

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import has_timer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY, has_timer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import DAYS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import DEFRAGMENT_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import short_hash
@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import defragmentation
 
 BACKUPS, OFF_SITE, RENEWAL, DEFRAGMENTATION = "backups", "backup off the control planes", "certificate renewal", "etcd defragmentation"
+REACH = "a week of backups"
 SNAPSHOT = "run `ansible-playbook quorum.kubeadm.snapshot`"
 # An older archive no longer counts as a backup.
 STALE = timedelta(days=30)
@@ -77,9 +78,14 @@ def _backups(situation: Situation) -> Iterator[Protection]:
     else:
         lacking = [host.host for host in situation.etcd_members if host.found and not has_timer(host.found["snapshots"])]
         what = f"{schedule} etcd snapshots" if schedule.endswith("ly") else f"etcd snapshots ({schedule})"
-        kept = f"the newest {keep} are kept" if keep else f"kept for {DAYS} days"
+        room = {host.host: host.found["snapshots"].get("room_for_days") for host in situation.etcd_members if host.found and not keep}
+        short = {host: days for host, days in room.items() if days is not None}
+        kept = f"the newest {keep} are kept" if keep else "kept while the disk has room" if short else f"kept for up to {DAYS} days"
         text = f"{what} on each {'etcd host' if situation.etcd.dedicated else 'control plane'}, {kept}"
         yield from _timer(situation, BACKUPS, "cluster_snapshot_schedule", lacking, text)
+        if short:
+            reach = listed(f"{'less than a day' if not days else '1 day' if days == 1 else f'{days} days'} on {host}" for host, days in short.items())
+            yield off(REACH, f"the disk has room for {reach}; free or enlarge the disk of /{DIRECTORY}, or set cluster_snapshot_keep")
 
 
 def _ages(situation: Situation) -> Iterator[tuple[timedelta, str]]:

@@ -196,6 +196,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("walking", check_hidden_manifests),
     ("encrypting", encryption_checks.check_encryption_inputs),
     ("encrypting", encryption_checks.check_encryption_keys),
+    ("encrypting", encryption_checks.check_lost_file),
     ("encrypting", encryption_checks.check_own_file),
     ("encrypting", encryption_checks.check_own_keys),
 )
@@ -302,6 +303,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += situation.request.procedure.warnings(situation)
     warnings += etcd_checks.warnings(situation)
     warnings += warn_of_damage(situation)
+    warnings += encryption_checks.warn_of_lost_file(situation)
     warnings += warn_of_nodes_left(situation)
     warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)

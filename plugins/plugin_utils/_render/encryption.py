@@ -234,6 +234,17 @@ def known_keys(situation: Situation) -> list[tuple[str, str]]:
     return [*archived, *(key for keys in _held(situation).values() for key in keys), *by_mark(situation.inputs.encryption_keys)]
 
 
+def is_held(name: str, its_mark: str, situation: Situation) -> bool:
+    return any((name, its_mark) in keys for keys in _held(situation).values())
+
+
+def lost_everywhere(situation: Situation) -> list[str]:
+    """The control planes whose API server names the collection's file, if none of them has a usable one."""
+    if there(situation) or situation.request.restoration or situation.course.initialise or is_owners(situation):
+        return []
+    return [host for host, found in _found(situation).items() if found["flag"] == FILE and not found["layout"]]
+
+
 def _holders(situation: Situation) -> list[str]:
     primary, held = situation.course.primary, _held(situation)
     holders, covered = [primary], set(held.get(primary, []))

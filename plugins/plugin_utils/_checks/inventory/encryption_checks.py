@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
     mark,
     readers,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
@@ -88,6 +88,17 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
             yield Problem(KEYS, other, f"give the new key a new name; {where}")
         else:
             yield Problem(KEYS, f"lacks the key {one['name']}, with which objects in etcd are encrypted", f"add it after yours; {where}")
+
+
+def check_lost_file(situation: Situation) -> Iterator[Problem]:
+    """A control plane that joins gets its keys from the file of the others."""
+    if situation.request.procedure.gives_steps and situation.joining_as(control_plane=True) and (hosts := encryption.lost_everywhere(situation)):
+        yield Problem(listed(hosts), f"{FILE} is lost or damaged, so a new control plane could not read the Secrets", RUN_REPAIR)
+
+
+def warn_of_lost_file(situation: Situation) -> Iterator[str]:
+    if "new settings" in situation.request.procedure.aspects and (hosts := encryption.lost_everywhere(situation)):
+        yield f"{FILE} is lost or damaged on {listed(hosts)}, and no API server starts without it: first {RUN_REPAIR}."
 
 
 def _in_use(situation: Situation) -> dict[str, EncryptionAtRest]:

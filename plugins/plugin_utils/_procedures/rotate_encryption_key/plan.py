@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, by_mark, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, erased_members, said, there, united
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, erased_members, is_held, said, there, united
 
 NAME = "rotate_encryption_key"
 REWRITE = "encryption_rewrite"
@@ -65,6 +65,9 @@ def closing(situation: Situation) -> list[str]:
         given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
         then = f"Delete {listed(given)} from the inventory, and run" if given else "Run"
         left = [f"{then} `ansible-playbook quorum.kubeadm.reconfigure`."] if wanted else []
+        # Only a run that has something to do fills the keyrings.
+        if not todo(situation) and (unkept := [name for name, its in by_mark(inputs.encryption_keys) if not is_held(name, its, situation)]):
+            left.insert(0, f"Keep a copy of {listed(unkept)} for earlier snapshots: no control plane has one.")
         return ["Done: nothing in etcd is encrypted.", *left]
     used = {(one["name"], one["mark"]) for providers in wanted.values() for one in providers}
     old = [key["name"] for key in inputs.encryption_keys if (key["name"], mark(key["name"], key["secret"])) not in used]

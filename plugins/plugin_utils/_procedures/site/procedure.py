@@ -24,6 +24,7 @@ SITE = Procedure(
     needs_stacked_etcd=checks.needs_stacked_etcd,
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
     losses=losses.losses,
+    questions=lambda _host, _words: {"stored_secrets": True},
     planned=plan.planned,
     warnings=checks.warnings,
     summary=summary.summary,

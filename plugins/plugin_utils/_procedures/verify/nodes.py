@@ -9,8 +9,9 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import TAINT, findings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
     BELOW,
@@ -142,6 +143,8 @@ def _encryption(evidence: Evidence) -> Iterator[Check]:
         return
     problems = _together((host, told["problem"]) for host, told in evidence.encryption.items() if not told["in_force"])
     advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+    if any(one["flag"] == FILE and not one["layout"] for found in evidence.found.values() if (one := found.get("encryption"))):
+        advice = RUN_REPAIR
     fine = _listed(f"{resource} by {said(providers) or 'nothing'}" for resource, providers in described.items())
     yield _judge(name, [f"{problem}: {advice}" for problem in problems], fine)
 

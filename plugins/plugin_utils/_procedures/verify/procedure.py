@@ -16,5 +16,5 @@ VERIFY = Procedure(
     words=("verify_image",),
     planned=planned,
     tests_all_ports=True,
-    questions=lambda _host, _words: {"pending_updates": True, "thorough": True},
+    questions=lambda _host, _words: {"pending_updates": True, "thorough": True, "stored_secrets": True},
 )

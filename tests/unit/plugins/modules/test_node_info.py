@@ -21,6 +21,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
 from ...machines import DEBIAN, lay_out, nothing_special
@@ -213,6 +214,16 @@ def test_what_is_being_restored_may_serve_before_its_kubeadm_has_ended(node: Nod
     (root / "var/lib/quorum.kubeadm/restoring").mkdir(parents=True)
     found = node_info.node(False, answering(), root)
     assert (found["state"], found["api_ready"]) == ("initialising", True)
+
+
+def test_plain_secrets_and_a_short_reach_of_snapshots_are_told(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, value in {"wait_ready": None, "has_plain_secret": True, "shortened_reach": 0}.items():
+        monkeypatch.setattr(node_info, name, lambda *_arguments, value=value, **_named: value)
+    monkeypatch.setattr(encryption_at_rest, "read", lambda _root: {"flag": encryption_at_rest.FILE, "layout": None})
+    root = a_machine(node("killed init"))
+    (root / "var/lib/quorum.kubeadm/restoring").mkdir(parents=True)
+    found = [node_info.node(False, answering(), root, stored_secrets=asked) for asked in (False, True)]
+    assert [one["encryption"].get("has_plain_secret") for one in found] == [None, True] and found[0]["snapshots"]["room_for_days"] == 0
 
 
 def test_the_revision_of_etcd_is_read_for_who_asks(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:

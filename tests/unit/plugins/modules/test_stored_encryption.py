@@ -110,3 +110,16 @@ def test_a_file_is_found_wherever_it_is_mounted_and_must_be_understood(tmp_path)
     assert shared_keys.read(tmp_path) == {"/own": SAME["content"]}
     with pytest.raises(AnsibleFilterError, match="/own is not a valid EncryptionConfiguration"):
         changed_encryption(there, [], [{"path": "/own", "content": "{secret"}])
+
+
+@pytest.mark.parametrize(("last", "found"), [(BY_OLD, False), (b"k8s\0", True), (None, None)])
+def test_a_plain_secret_is_found(tmp_path, monkeypatch, last, found):
+    def page(_reader, key, end):
+        if last is None:
+            raise stored_objects.EtcdError("no quorum")
+        stored = {b"/registry/pods/a/a": b"k8s\0", b"/registry/secrets/a/a": BY_OLD, b"/registry/secrets/b/b": last}
+        return [pair for pair in stored.items() if key <= pair[0] < end]
+
+    monkeypatch.setattr(key_values.Reader, "_page", page)
+    lay_out(tmp_path, {API_SERVER_MANIFEST: manifest(), "etc/kubernetes/pki/etcd/ca.crt": "ca.crt"})
+    assert stored_objects.has_plain_secret(tmp_path) is found

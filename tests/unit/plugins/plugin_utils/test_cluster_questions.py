@@ -27,7 +27,7 @@ NOTHING: dict[str, Any] = {
     "snapshot": None,
     "etcd_revision": False,
 }
-OF_VERIFY = {**NOTHING, "pending_updates": True, "thorough": True}
+OF_VERIFY = {**NOTHING, "pending_updates": True, "thorough": True, "stored_secrets": True}
 
 
 @pytest.mark.parametrize(
@@ -57,6 +57,10 @@ def test_what_matters_to_machines_that_join() -> None:
 
 def test_the_revision_of_etcd_matters_to_a_restore_alone() -> None:
     assert [name for name in PROCEDURES if questions({}, name)["etcd_revision"]] == ["restore"]
+
+
+def test_stored_secrets_matter_to_those_that_print_the_protections() -> None:
+    assert {name for name in PROCEDURES if questions({}, name).get("stored_secrets")} == {"site", "verify"}
 
 
 def test_files_that_a_component_needs() -> None:

@@ -57,7 +57,7 @@ def encrypting(*layouts: Layout | None) -> dict[str, Any]:
     found = living()
     for number, host in enumerate(CONTROL_PLANES):
         made = layouts[min(number, len(layouts) - 1)]
-        found[host]["encryption"] = {"flag": FILE if made is not None else None, "layout": made}
+        found[host]["encryption"] = {"flag": FILE if made is not None else None, "layout": made, "has_plain_secret": made in (None, PLAIN)}
     return found
 
 

@@ -110,6 +110,51 @@ def test_a_lost_file_is_not_replaced_by_one_without_its_key() -> None:
     assert first(made) == {} and has_flag(made)
 
 
+@pytest.mark.parametrize("inputs", [{}, keys(NEW)])
+def test_a_file_that_all_have_lost_leads_to_repair(inputs: dict[str, Any]) -> None:
+    found = encrypting(None)
+    for host in CONTROL_PLANES:
+        found[host]["encryption"]["flag"] = FILE
+    given: dict[str, Any] = {"found": found, "cluster": CLUSTER, "inputs": inputs}
+    made = plan(**given, procedure="verify")
+    assert not is_protected(made) and "kubeadm.repair" in made["protections"][0]["text"]
+    assert any("kubeadm.repair" in line for line in plan(**given, procedure="reconfigure")["warnings"])
+    for differs in ({"procedure": "rotate_encryption_key"}, {"found": {**found, "cp3": node("cp3")}}):
+        with pytest.raises(Refused, match=r"kubeadm\.repair") as error:
+            plan(**{**given, **differs})
+        assert "reconfigure" not in str(error.value)
+
+
+def test_a_stale_inventory_does_not_bring_a_retired_key_back() -> None:
+    found = encrypting(secrets("new", "identity"))
+    found["cp2"]["encryption"]["keyring"] = [["old", by("old")[0]["mark"]]]
+    given: dict[str, Any] = {"found": found, "cluster": CLUSTER, "procedure": "rotate_encryption_key"}
+    with pytest.raises(Refused, match="retired"):
+        plan(**given, inputs=keys(OLD))
+    assert plan(**given, inputs=keys(OLD, NEW))["encryption"]["new_key"] == "old"
+    # Killed between the keyring and the API server's file.
+    lease = {**LEASE, "procedure": "rotate_encryption_key", "run": "", "steps": ["2026-06-01T00:00:09Z lets API servers read by the new key old"]}
+    assert plan(**{**given, "cluster": {**CLUSTER, "lease": lease}}, inputs=keys(OLD))["encryption"]["new_key"] == "old"
+
+
+def test_the_only_copy_of_a_key_is_not_to_be_deleted() -> None:
+    found = encrypting(PLAIN)
+    given: dict[str, Any] = {"found": found, "cluster": CLUSTER, "procedure": "rotate_encryption_key", "inputs": keys(OLD, provider="identity")}
+    assert plan(**given)["closing"][1].startswith("Keep a copy of old")
+    for host in CONTROL_PLANES:
+        found[host]["encryption"]["keyring"] = [["old", by("old")[0]["mark"]]]
+    assert plan(**given)["closing"][1].startswith("Delete")
+
+
+@pytest.mark.parametrize("procedure", ["site", "verify"])
+@pytest.mark.parametrize(("seen", "is_on"), [([False, None, None], True), ([False, True, False], False), ([None, None, None], False)])
+def test_secrets_count_as_encrypted_only_if_etcd_shows_it(procedure: str, seen: list[bool | None], is_on: bool) -> None:
+    found = encrypting(HAS_FIRST)
+    for host, has_plain in zip(CONTROL_PLANES, seen, strict=True):
+        found[host]["encryption"]["has_plain_secret"] = has_plain
+    assert is_protected(plan(found=found, cluster=CLUSTER, procedure=procedure)) is is_on
+
+
 def test_a_rotation_keeps_provider_and_resources_unless_they_are_set() -> None:
     there = dict.fromkeys(["secrets", "configmaps"], by("aescbc old", "identity"))
     assert rotation(there, inputs={})["encryption"]["described"] == dict.fromkeys(there, unmade("aescbc"))
@@ -157,10 +202,12 @@ def test_a_snapshot_from_before_a_rotation_gets_the_retired_key() -> None:
     assert first(made) == dict.fromkeys(CONTROL_PLANES, secrets(SECOND, FIRST, "identity")) and "cp2" in made["encryption"]["holders"]
 
 
-def test_a_snapshot_from_before_the_encryption_leaves_it_on_and_asks_for_a_rotation() -> None:
+def test_a_snapshot_from_before_the_encryption_keeps_the_key_and_is_off_until_a_rotation() -> None:
     made = restored({**DEAD, **WORKING, "cp2": node("cp2", encryption={"flag": None, "layout": HAS_FIRST})}, SNAPSHOT)
     assert first(made) == dict.fromkeys(CONTROL_PLANES, HAS_FIRST) and has_flag(made)
-    assert any("rotate_encryption_key" in one["text"] for one in made["protections"])
+    assert any("rotate_encryption_key" in one["text"] for one in made["protections"]) and not is_protected(made)
+    prepared: Any = {**archive(FILE, PLAIN), "encryption_keys": [(FIRST, by(FIRST)[0]["mark"])]}
+    assert not is_protected(restored({**DEAD, **WORKING, "cp2": node("cp2", encryption={"flag": None, "layout": HAS_FIRST})}, prepared))
 
 
 def test_an_archive_from_before_the_encryption_gets_both_flags() -> None:

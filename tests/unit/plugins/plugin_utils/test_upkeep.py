@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import json
+import os
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -18,12 +20,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, surplus
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import upkeep
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import BACKUPS, DEFRAGMENTATION, OFF_SITE, RENEWAL
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
 from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
 
 from . import test_external_etcd as elsewhere
-from .test_cluster_plan import CONTROL_PLANES, OTHERS, OURS, at, images, plan
+from .test_cluster_plan import CONTROL_PLANES, OTHERS, OURS, at, images, plan, request
 from .test_uploads import RECIPIENT
 from .test_verification import healthy
 
@@ -168,3 +171,34 @@ def test_a_plain_archive_is_written_unasked_only_into_a_private_directory_withou
     monkeypatch.setattr(checks, "description_of", lambda _path: {"encrypted": True})
     with pytest.raises(RefusedPlan, match="vault password"):
         encrypts()
+
+
+def test_a_disk_without_room_for_a_week_is_a_warning() -> None:
+    there = existing(snapshots={"scheduled": True, "last": None, "failed": False})
+    assert state(plan(procedure="verify", **there), "a week of backups") is None
+    there["found"]["cp2"]["snapshots"] = {"scheduled": True, "last": None, "failed": False, "room_for_days": 0}
+    for procedure in ("site", "verify"):
+        made = plan(procedure=procedure, **there)
+        assert (state(made, BACKUPS), state(made, "a week of backups")) == (True, False)
+        assert not any("7 days" in one["text"] for one in made["protections"] if one["is_on"])
+    assert state(plan(procedure="verify", inputs={"cluster_snapshot_keep": 3}, **there), "a week of backups") is None
+
+
+@pytest.mark.parametrize(
+    ("place", "inputs", "counts"),
+    [("machine", NO_DIRECTORY, True), ("container", NO_DIRECTORY, False), ("awx", NO_DIRECTORY, False), ("container", {}, True), ("cp2", {}, False)],
+)
+def test_an_archive_that_vanishes_or_stays_is_not_recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, place: str, inputs: Any, counts: bool) -> None:
+    monkeypatch.setattr(os, "environ", {"XDG_DATA_HOME": str(tmp_path), **({"AWX_PRIVATE_DATA_DIR": "/runner"} if place == "awx" else {})})
+    monkeypatch.setattr(checks, "CONTAINER_FILES", [tmp_path] if place == "container" else [])
+    there = existing()
+    there["found"]["cp2"]["condition"].update(boot_id="b" if place == "cp2" else "other", pid_namespace="1")
+    made = make_plan(replace(request(procedure="snapshot", inputs=inputs, **there), own_run=Run("here", "b", "1", "2", "3")))
+    assert (made["records_archive"], any("does not count" in line for line in made["warnings"])) == (counts, not counts)
+
+
+@pytest.mark.parametrize("vault", [True, False])
+def test_an_unencrypted_archive_is_a_warning(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, vault: bool) -> None:
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
+    made = plan(procedure="snapshot", inputs=NO_DIRECTORY, vault=vault, **existing())
+    assert any("unencrypted" in line for line in made["warnings"]) is not vault

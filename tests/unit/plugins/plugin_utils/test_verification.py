@@ -582,6 +582,8 @@ def test_api_servers_that_encrypt_have_a_line() -> None:
     other = {"in_force": False, "problem": "it has other keys"}
     advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     assert line({**used, "cp2": other, "cp3": other}) == f"✗ {name}: cp2, cp3: it has other keys: {advice}"
+    world.found["cp2"]["encryption"] = {"flag": "/etc/kubernetes/api-server/encryption.json", "layout": None}
+    assert line({**used, "cp2": other}).endswith("quorum.kubeadm.repair`")
 
 
 def test_proxies_of_a_group_of_their_own() -> None:
