@@ -91,6 +91,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
     nodes = [f"n{number}" for number in numbers]
     common = {"control_plane": True, "address": "192.0.2.10", "later": [], "enters": False, "returns": False, **visit}
     plan = {
+        "reconfigure": {"room": {}},
         "primary": "primary",
         "order": {"control_planes": []},
         "nodes": dict.fromkeys(nodes, NODE),

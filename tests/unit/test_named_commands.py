@@ -17,7 +17,7 @@ ON_EVERY_SYSTEM = """
     apt apt-cache apt-get apt-mark bash cat cd chmod command cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
     sha256sum sudo systemctl systemd-analyze tar test timeout uname
 """
-ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip python ssh ssh-keygen"
+ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip pipx python ssh ssh-keygen"
 # Commands that only these files may name.
 ELSEWHERE = {
     "age": ("run on the controller", "remote-backups.md", "restoration.py"),

@@ -44,6 +44,12 @@
     msg: "{{ inventory_hostname }} gets the newest containerd, because its repository does not have {{ __containerd_preferred }}."
   when: __containerd_listed.results is defined and not __containerd_is_listed
 
+- name: Rpm | Wait for package managers that have started meanwhile
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: __containerd_listed.results is defined
+  register: __containerd_waited_again
+
 - name: Rpm | Install containerd
   ansible.builtin.dnf:
     name: "{{ __containerd_offered }}{{ (__containerd_rpm_version | length > 0) | ternary('-' ~ __containerd_rpm_version, '') }}"

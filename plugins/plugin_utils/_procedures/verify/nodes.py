@@ -181,4 +181,5 @@ def _protections(evidence: Evidence) -> Check:
         return Check(PROTECTED, True, f"no, {len(off)} of {len(every)} {'is' if len(off) == 1 else 'are'} off{_rows(*off)}", warning=True)
     # Most are read on the hosts.
     unseen = [host for host in evidence.with_kubelet if host not in evidence.found]
-    return _judge(PROTECTED, [], _listed(one["name"] for one in every), unchecked=f"{_listed(unseen)} did not answer" if unseen else "")
+    names = _listed(one["name"] for one in every) + (f"; not checked: {_listed(unseen)}" if unseen else "")
+    return _judge(PROTECTED, [], names, unchecked=NO_HOST if unseen == evidence.with_kubelet else "")
