@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters of earlier releases are taken over without a change."""
+"""Clusters of earlier releases are taken over without a restart."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ NODES = (*CONTROL_PLANES, W1)
 
 
 @pytest.mark.needs(nodes=NODES, built=False)
-def test_it_is_taken_over_without_a_change_then_upgraded_and_restored(cluster, vault, tmp_path):
+def test_it_is_taken_over_without_a_restart_then_upgraded_and_restored(cluster, vault, tmp_path):
     cluster.build_with(export(RELEASE, tmp_path / "release"), PREVIOUS, NODES)
     client.wait_for_pods()
     client.kubectl("create", "configmap", "before", "--from-literal=word=kept")
@@ -27,8 +27,8 @@ def test_it_is_taken_over_without_a_change_then_upgraded_and_restored(cluster, v
 
     before = {node: node.process_ids() for node in NODES}
     cluster.use(ROOT)
-    checks.assert_changed_nothing(cluster.run("site", "--diff"))
-    checks.assert_healthy(cluster, NODES)
+    cluster.run("site", "--diff")
+    checks.assert_converged(cluster, NODES)
     assert {node: node.process_ids() for node in NODES} == before
 
     cluster.inventory.describe({})
@@ -50,20 +50,16 @@ def heartbeats():
 
 
 @pytest.mark.needs(nodes=(CP1, W1), built=False)
-def test_the_heartbeats_of_0_23_0_stay_until_the_budget_changes(cluster, tmp_path):
+def test_the_heartbeats_of_0_23_0_stay_until_reconfigure(cluster, tmp_path):
     nodes = (CP1, W1)
     cluster.build_with(export("9303be8c", tmp_path / "release"), {"cluster_node_loss_budget": 20}, nodes)
     client.wait_for_pods()
 
     before = {node: node.process_ids() for node in nodes}
     cluster.use(ROOT)
-    checks.assert_converged(cluster, nodes)
-    cluster.run("reconfigure")
+    cluster.run("site")
     assert {node: node.process_ids() for node in nodes} == before
     assert heartbeats() == ({"0s"}, False)
-
-    cluster.run("reconfigure", cluster_node_loss_budget=22)
-    assert heartbeats() == ({"6.5s"}, True)
     cluster.run("reconfigure")
     assert heartbeats() == ({"6s"}, True)
     checks.assert_converged(cluster, nodes)
