@@ -24,7 +24,8 @@ LEFT_TO_DO, BY_CHOICE = "backup off the control planes", "pods use the endpoint"
 
 
 def plant():
-    client.run_served_pods()
+    # The Service's second pod needs another node than the one worker.
+    client.run_served_pods(on_control_planes=len(client.nodes()) == len(NODES))
     in_use.furnish(W1)
     client.kubectl("create", "secret", "generic", "planted", f"--from-literal=word={PLANTED}")
 

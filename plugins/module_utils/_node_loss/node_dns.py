@@ -95,7 +95,7 @@ def wait_for_rollout(kubectl: Kubectl, daemon_set: Reference) -> None:
 def install(kubectl: Kubectl, live: Objects, waits: bool, check_mode: bool) -> bool:
     """Return whether anything changed."""
     if absent := [str(which) for which in (DEPLOYMENT, SERVICE) if which not in live]:
-        raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or set the input to false")
+        raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or write false")
     if not annotation(live.get(DAEMON_SET, {}), known.TEMPLATE_HASH):
         loads = pod_demands(kubectl.pages("/api/v1/nodes"), kubectl.pages("/api/v1/pods", ACTIVE))["nodes"]
         if found := [*obstacles(live, kubectl.pages(BUDGETS)), *_full_nodes(loads, live[DEPLOYMENT])]:

@@ -120,9 +120,12 @@ def wait_for_served_pods(seconds=120):
     kubectl("rollout", "status", "deployment/served", "--namespace=served-pods", f"--timeout={seconds}s", "--request-timeout=0")
 
 
-def run_served_pods():
+def run_served_pods(on_control_planes=False):
     """Two pods with a disruption budget, behind a Service on SERVED_PORT of every node."""
     kubectl("apply", "--filename=-", stdin=(ROOT / "molecule/served_pods/files/served.yaml").read_text())
+    if on_control_planes:
+        tolerating = {"spec": {"template": {"spec": {"tolerations": [{"key": "node-role.kubernetes.io/control-plane"}]}}}}
+        kubectl("patch", "deployment/served", "--namespace=served-pods", "--patch", json.dumps(tolerating))
     wait_for_served_pods()
 
 

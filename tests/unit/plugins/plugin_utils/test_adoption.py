@@ -546,9 +546,7 @@ def test_kernel_settings_calico_and_snapshots(facts):
             facts, host, paths.SYSCTLS, node_settings.sysctl_file({"net.ipv4.ip_forward": "1", "net.bridge.bridge-nf-call-iptables": "1", "vm.swappiness": "5"})
         )
     for path, kind in ((paths.SNAPSHOT_TIMER, "timer"), (paths.SNAPSHOT_SERVICE, "service")):
-        put(
-            facts, "cp1", path, configured("etcd_snapshots", f"etcd-snapshots.{kind}.j2", etcd_snapshots_schedule="daily", etcd_snapshots_keep=3, role_path="")
-        )
+        put(facts, "cp1", path, configured("etcd_snapshots", f"etcd-snapshots.{kind}.j2", etcd_snapshots_schedule="daily", etcd_snapshots_keep=3, role_path=""))
     facts.cluster["addons"]["calico-node"] = "quay.io/calico/node:v3.33.0"
     facts.cluster["calico_pools"] = [{"name": "default-ipv4-ippool", "cidr": "10.244.0.0/16", "ipip": "Always", "vxlan": "Never"}]
     names = ("kernel_modules", "sysctls", "pod_network", "calico_version", "calico_encapsulation", "snapshot_schedule", "snapshot_keep")

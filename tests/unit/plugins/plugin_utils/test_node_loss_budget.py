@@ -58,7 +58,9 @@ def visit(plan, host, found):
         "budget": plan["inputs"]["node_loss_budget"] or 0,
         "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
         "script": True,
-        "flags": {**flags(plan), **{name: value for name, value in flags(plan, "apiServer").items() if name in TOLERATIONS}} if host in CONTROL_PLANES else None,
+        "flags": {**flags(plan), **{name: value for name, value in flags(plan, "apiServer").items() if name in TOLERATIONS}}
+        if host in CONTROL_PLANES
+        else None,
     }
 
 
