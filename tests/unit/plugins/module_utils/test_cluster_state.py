@@ -76,6 +76,7 @@ def test_calicos_pools() -> None:
 
 def test_node() -> None:
     assert parse_node(NODES[0]) == {
+        "reserves": False,
         "name": "cp1",
         "ready": False,
         "unschedulable": False,
@@ -94,10 +95,15 @@ def test_node() -> None:
     }
 
 
+def test_a_node_that_keeps_cpu_from_its_pods() -> None:
+    assert parse_node({"metadata": {"name": "w2"}, "status": {"capacity": {"cpu": "2"}, "allocatable": {"cpu": "1880m"}}})["reserves"]
+
+
 def test_ready_worker_and_a_node_that_has_said_nothing_yet() -> None:
     ready = {"metadata": {"name": "w1", "labels": {}}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
     assert (parse_node(ready)["ready"], parse_node(ready)["control_plane"]) == (True, False)
     assert parse_node({"metadata": {"name": "w2"}}) == {
+        "reserves": False,
         "name": "w2",
         "ready": False,
         "unschedulable": False,
