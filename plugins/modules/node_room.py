@@ -36,6 +36,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+free:
+  description: What the requests leave free, like O(needed). Empty if there is no such Node.
+  returned: success
+  type: dict
 """
 
 from collections.abc import Mapping
@@ -52,20 +56,21 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey i
 TIMEOUT = 120
 
 
-def require_room(kubectl: Kubectl, name: str, needed: Mapping[str, int]) -> None:
-    """Raise Refused if it has too little."""
+def require_room(kubectl: Kubectl, name: str, needed: Mapping[str, int]) -> dict[str, int]:
+    """Return what is free; raise Refused if that is too little."""
     nodes, pods = kubectl.pages("/api/v1/nodes", f"metadata.name={name}"), kubectl.pages("/api/v1/pods", f"spec.nodeName={name},{ACTIVE}")
-    for load in pod_demands(nodes, pods)["nodes"].values():
-        if any(load["free"][resource] < int(amount) for resource, amount in needed.items()):
-            raise Refused(f"{name} has got more pods since the plan, which reservations would end. Run again: it then stays without reservations.")
+    free: dict[str, int] = next((load["free"] for load in pod_demands(nodes, pods)["nodes"].values()), {})
+    if any(amount < int(needed.get(resource, 0)) for resource, amount in free.items()):
+        raise Refused(f"{name} has got more pods since the plan, which reservations would end. Run again: it then stays without reservations.")
+    return free
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={"node": {"type": "str", "required": True}, "needed": {"type": "dict", "required": True}}, supports_check_mode=True)
     with failing(module):
-        require_room(local_kubectl(Deadline(TIMEOUT)), module.params["node"], module.params["needed"])
-    module.exit_json(changed=False)
+        free = require_room(local_kubectl(Deadline(TIMEOUT)), module.params["node"], module.params["needed"])
+    module.exit_json(changed=False, free=free)
 
 
 if __name__ == "__main__":
