@@ -15,9 +15,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import forbidden_kubelet_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection, off, on, remedy
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.new_defaults import switches_defaults_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.reservations import given_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import flags_in
 
 NAME, BOOTSTRAP = "kubelet_serving_certificates", "serverTLSBootstrap"
@@ -32,7 +32,7 @@ def _owners_settings(situation: Situation) -> bool:
     """Whether the owner provides the kubelets' certificates in another way."""
     wanting = replace(situation, inputs=replace(situation.inputs, kubelet_serving_certificates=True))
     flags = {flag["name"] for host in situation.nodes for flag in host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs") or ()}
-    patched = any(word in patch["content"] for patch in given_patches(situation) for word in (BOOTSTRAP, "tlsCertFile"))
+    patched = any(word in patch["content"] for patch in kubeadm_patches.usable(situation.inputs.kubeadm_patches) for word in (BOOTSTRAP, "tlsCertFile"))
     requests = patched or flags & OWN_FLAGS or any(host.inputs.kubelet_config.get(BOOTSTRAP) for host in situation.nodes)
     return any(check_kubelet_certificates(wanting)) or bool(requests and not _has_approver(situation))
 

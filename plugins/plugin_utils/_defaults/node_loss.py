@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_REPAIR, RUN_SITE, abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection, off, on, remedy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.new_defaults import switches_defaults_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
@@ -164,7 +165,7 @@ def _shutdown_protection(situation: Situation) -> Protection:
 
 
 def _reservation_protection(situation: Situation) -> Protection:
-    name, given = "reserved resources", reservations.given_patches(situation)
+    name, given = "reserved resources", kubeadm_patches.usable(situation.inputs.kubeadm_patches)
     # A member has its patches before `reconfigure` applies them.
     joined = {host for host in reservations.reserving(situation, given) if situation.hosts[host].state not in MEMBER_STATES}
     without = [(host, host.found) for host in situation.nodes if host.found and not host.found.get("reserved") and host.host not in joined]

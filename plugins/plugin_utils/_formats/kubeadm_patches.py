@@ -115,3 +115,8 @@ def is_of_kubelet(patch: Patch) -> bool:
 def of_kubelet(patch: Document) -> Patch:
     """The file that sets a node's kubelet apart."""
     return Patch(path=f"{DIRECTORY}/{OF_THIS_NODE}", content=json.dumps(patch, indent=2) + "\n")
+
+
+def usable(directory: str) -> list[Patch]:
+    """The patches of a directory that may not have been checked yet; none if a check refuses it."""
+    return read(directory) if directory and not any(faults(directory)) else []

@@ -118,7 +118,7 @@ def budget_problems(situation: Situation, budget: int) -> Iterator[Problem]:
 
 def _check_patches(directory: str) -> Iterator[Problem]:
     """Only kubeadm knows what a patch makes of a timing."""
-    given = kubeadm_patches.read(directory) if directory and not any(kubeadm_patches.faults(directory)) else []
+    given = kubeadm_patches.usable(directory)
     if names := [name for name in (*CONTROLLER_FLAGS, LEASE) for patch in given if name in patch["content"]]:
         wrong = f"sets {listed(names)}, where {INPUT} cannot count it"
         yield Problem("cluster_kubeadm_patches", wrong, "move it to cluster_kubeadm_config or cluster_kubelet_config")

@@ -121,12 +121,6 @@ def _check_node(host: Host, found: Node, given: Sequence[Patch], situation: Situ
                 yield Problem(subject, wrong, f"move pods away or lower their requests, or {smaller}")
 
 
-def given_patches(situation: Situation) -> list[Patch]:
-    """The owner's; none if another check refuses them."""
-    directory = situation.inputs.kubeadm_patches
-    return kubeadm_patches.read(directory) if directory and not any(kubeadm_patches.faults(directory)) else []
-
-
 def has_patch(found: Node) -> bool:
     return any(name.endswith(SUFFIX) for name in found.get("patches", ()))
 
@@ -153,7 +147,7 @@ def reserving(situation: Situation, given: Sequence[Patch]) -> set[str]:
 
 def room_needed(situation: Situation) -> dict[str, dict[str, int]]:
     """What must still be free, in thousandths, when a member gets the default reservations."""
-    given, default = given_patches(situation), not situation.request.is_set(INPUT)
+    given, default = kubeadm_patches.usable(situation.inputs.kubeadm_patches), not situation.request.is_set(INPUT)
     hosts = reserving(situation, given) if default else set()
     new = {host.host: of_kubelet(host, host.found, given) for host in situation.members if host.host in hosts and host.found and not has_patch(host.found)}
     return {host: {resource: _total(reserved, resource) for resource in RESOURCES} for host, reserved in new.items() if reserved}
@@ -161,7 +155,7 @@ def room_needed(situation: Situation) -> dict[str, dict[str, int]]:
 
 def check_reservations(situation: Situation) -> Iterator[Problem]:
     if situation.inputs.reserve_resources and situation.request.is_set(INPUT):
-        given = given_patches(situation)
+        given = kubeadm_patches.usable(situation.inputs.kubeadm_patches)
         for host in situation.nodes:
             if host.in_run and host.found:
                 yield from _check_node(host, host.found, given, situation)

@@ -9,7 +9,6 @@ import json
 import re
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import DEFRAGMENT_FLAGS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -24,11 +23,7 @@ SINCE = (3, 6)
 
 def is_owners(situation: Situation) -> bool:
     """Whether the inventory has the setting, as a flag, a variable or a patch. etcd refuses to start with two of them."""
-    try:
-        patches = kubeadm_patches.read(situation.inputs.kubeadm_patches) if situation.inputs.kubeadm_patches else []
-    except (OSError, RefusedValue):
-        # The checks report it.
-        patches = []
+    patches = kubeadm_patches.usable(situation.inputs.kubeadm_patches)
     texts = [json.dumps(situation.inputs.kubeadm_config.get("etcd"), default=str), *(patch["content"] for patch in patches)]
     return any(FLAG in text.lower().replace("_", "-") for text in texts)
 

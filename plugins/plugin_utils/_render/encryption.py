@@ -113,7 +113,7 @@ def is_owners(situation: Situation) -> bool:
     inputs, restoration = situation.inputs, situation.request.restoration
     archived = restoration.snapshot["encryption"] if restoration and restoration.snapshot else {}
     paths = [*archived, *(found["flag"] for found in _found(situation).values())]
-    patches = kubeadm_patches.read(inputs.kubeadm_patches) if inputs.kubeadm_patches else []
+    patches = kubeadm_patches.usable(inputs.kubeadm_patches)
     return has_own_file(inputs) or any(path not in (None, FILE) for path in paths) or any(f"{FILE_FLAG}=" in patch["content"] for patch in patches)
 
 

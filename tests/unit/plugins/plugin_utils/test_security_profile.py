@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import CLUSTER, LEAVING, living, plan
+from .test_cluster_plan import CLUSTER, LEAVING, PLAIN_NODES, living, plan
 
 HARDENED = {"cluster_security_profile": "hardened", "cluster_encryption_keys": [{"name": "a", "secret": f"{'YWFh' * 10}YWE="}]}
 
@@ -32,7 +32,7 @@ def documents(made: Plan) -> dict[str, Any]:
 
 
 def test_without_encryption_api_servers_read_nothing_more() -> None:
-    made = plan(inputs={"cluster_encryption_provider": "identity"})
+    made = plan(inputs={**PLAIN_NODES, "cluster_encryption_provider": "identity"})
     assert documents(made) == {} and made["summary"][-1].startswith("  endpoint")
     assert set(flags(made)) == {flag["name"] for flag in LEAVING} and "extraVolumes" not in made["kubeadm"]["cluster_configuration"]["apiServer"]
 
