@@ -94,7 +94,7 @@ def checksums(written):
 
 
 def test_without_ports_every_file_is_that_of_0_21_0(written):
-    """The checksums are of commit f9b21fd2. A changed byte reloads the proxies of every cluster: replace one only if that is meant."""
+    """The checksums are of f9b21fd2, but for the reporter. A changed byte reloads the proxies of every cluster: replace one only if that is meant."""
     assert checksums(written) == (FIXTURES / "files_of_0_21_0.txt").read_text().splitlines()
 
 

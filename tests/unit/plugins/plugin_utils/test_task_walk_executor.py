@@ -108,7 +108,7 @@ def hosts_of(endpoint_type):
     inputs, hosts, system = CLUSTERS[endpoint_type]
     usual = {"found": living(), "cluster": CLUSTER, "inputs": {**inputs, "cluster_endpoint_type": endpoint_type}}
     given = by_hand() if endpoint_type == "none" else usual
-    found = {host: {**member(node, system), "uploads": {"programs": ["age", "rclone"]}} for host, node in given["found"].items()}
+    found = {host: {**member(node, system), "uploads": {"programs": ["age", "rclone"], "last": None}} for host, node in given["found"].items()}
     made = plan(**{**given, "found": found, "hosts": {"w3": {"cluster_kubelet_config": {"maxPods": 50}}}})
     assert made["inputs"]["endpoint_type"] == endpoint_type
     # The name is set on every host, which is all that two of the types do.
