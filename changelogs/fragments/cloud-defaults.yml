@@ -9,3 +9,4 @@ minor_changes:
   - Without ``cluster_containerd_version``, a node that joins gets the containerd that most members have, if Docker's repository still offers it.
 bugfixes:
   - The health reporter no longer reports a fault after its own start, which lasted five seconds on a control plane without an etcd member.
+    The next ``site`` restarts the reporters, one at a time.
