@@ -3,6 +3,14 @@
 - name: Write a support archive
   hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
   gather_facts: false
+  tasks:
+    # In a play of its own: add_host puts hosts outside --limit among those of the play that it runs in.
+    - name: Decide on sudo
+      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
+
+- name: Write a support archive
+  hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
+  gather_facts: false
   vars:
     procedure: support_archive
     __hosts_read_only: true
@@ -10,9 +18,6 @@
     # An API server that is not ready may still answer.
     __support_asked: "{{ (__support_servers | quorum.kubeadm.serving(hostvars))[:1] or __support_servers }}"
   tasks:
-    - name: Decide on sudo
-      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
-
     # Whatever fails here goes into the archive.
     - name: Gather facts and plan # noqa: ignore-errors
       ansible.builtin.import_tasks: tasks/nodes/facts_and_plan.yml

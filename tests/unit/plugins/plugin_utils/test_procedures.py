@@ -48,8 +48,11 @@ def test_every_playbook_begins_with_the_look(path: Path) -> None:
     first, *others = read(path)
     if path.stem == "support_archive":
         # It goes on after their errors.
-        assert [task["ansible.builtin.import_tasks"] for task in first["tasks"][:2]] == ["tasks/nodes/sudo.yml", "tasks/nodes/facts_and_plan.yml"]
-        assert first["vars"]["procedure"] == path.stem
+        assert [task["ansible.builtin.import_tasks"] for task in (*first["tasks"], others[0]["tasks"][0])] == [
+            "tasks/nodes/sudo.yml",
+            "tasks/nodes/facts_and_plan.yml",
+        ]
+        assert others[0]["vars"]["procedure"] == path.stem
         return
     if path.stem == "bundle":
         # It contacts no host.
@@ -142,3 +145,10 @@ def test_ones_own_words_and_the_users_are_nobodys_business(procedure: Any) -> No
 )
 def test_a_word_that_does_not_belong_is_refused(procedure: Any, word: str, refusal: str) -> None:
     assert [str(problem) for problem in refused_words(procedure, [word])] == [f"-e {word}: {refusal}"]
+
+
+@pytest.mark.parametrize("name", ["look", "support_archive"])
+def test_sudo_is_decided_in_a_play_of_its_own(name):
+    """add_host puts the hosts outside --limit among those of its play, where the plan would miss their facts."""
+    first, *_ = read(ROOT / f"playbooks/{name}.yml")
+    assert [task.get("ansible.builtin.import_tasks") for task in first["tasks"]] == ["tasks/nodes/sudo.yml"]
