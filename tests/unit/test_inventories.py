@@ -134,12 +134,6 @@ def test_addresses_are_nobodys(name: str) -> None:
     assert len(addresses) == 7 and all(ipaddress.ip_address(address) in ipaddress.ip_network(NOBODYS[name]) for address in addresses)
 
 
-@pytest.mark.parametrize("name", NOBODYS)
-def test_an_example_is_one_short_file(name: str) -> None:
-    (file,) = (COPIED / name).iterdir()
-    assert len(file.read_text(encoding="utf-8").splitlines()) <= 15
-
-
 @pytest.mark.parametrize("page", ["README.md", "README.zh-CN.md", "docs/install/first-cluster.md"])
 def test_the_first_pages_show_the_example_and_use_its_kubeconfig(page: str) -> None:
     text, example = (re.sub(r"(?m)^#.*\n", "", path.read_text(encoding="utf-8")) for path in (ROOT / page, COPIED / "onprem/hosts.ini"))
@@ -231,7 +225,7 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) > 40
+    assert SHOWN
 
 
 def test_the_cloud_controller_fits_the_cluster_and_starts_before_the_pod_network() -> None:

@@ -18,36 +18,36 @@ ON_EVERY_SYSTEM = """
     sha256sum sudo systemctl systemd-analyze tar test timeout uname
 """
 ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip pipx python ssh ssh-keygen"
-# Commands that only these files may name.
+# Commands that only files with these names may name.
 ELSEWHERE = {
     "age": ("run on the controller", "remote-backups.md", "restoration.py"),
     "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
     "ansible-runner": ("the page is about it", "operations/awx.md"),
-    "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
+    "ausearch": ("part of every system with SELinux", "endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
-    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "_compat/modules/before_hooks.py", "_etcd/external.py"),
+    "etcdctl": ("of an external etcd", "plan.py", "before_hooks.py", "external.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
-    "ethtool": ("the message says to install it", "verify/pods.py"),
+    "ethtool": ("the message says to install it", "pods.py"),
     "hydrophone": ("the page says to install it", "operations/conformance.md"),
     "helm": (
         "run by the user's own Helm, with a kubeconfig",
         "configuration/charts.md",
         "install/offline.md",
-        "_helm/releases.py",
+        "releases.py",
         "chart_source.py",
-        "bundle/charts.py",
+        "charts.py",
         "install/bundle.md",
         "manual-changes.md",
-        "_helm/reconcile.py",
-        "_helm/release_edits.py",
+        "reconcile.py",
+        "release_edits.py",
     ),
     "jq": ("run on the controller", "operations/report.md"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
     "nft": ("installed on proxies that forward ports", "configuration/forwarded-ports.md"),
-    "openssl": ("run on the controller", "value_checks.py", "_formats/authority.py", "own-ca.md"),
+    "openssl": ("run on the controller", "value_checks.py", "authority.py", "own-ca.md"),
     "rsync": ("run on the controller", "install/bundle.md"),
-    "skopeo": ("run on the controller, where bundle needs it", "install/bundle.md", "bundle/registries.py"),
+    "skopeo": ("run on the controller, where bundle needs it", "install/bundle.md", "registries.py"),
     "tofu": ("the page says that it is needed", "install/aws.md"),
     "ufw": ("named only where it is the firewall", ""),
 }

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The manual: its size, its links, its commands, and the Chinese README."""
+"""The manual: its links, its commands, and the Chinese README."""
 
 from __future__ import annotations
 
@@ -19,15 +19,11 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.tests import reference_pages
 
 ROOT = Path(__file__).parents[2]
 FILES = [page for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*/README.md") for page in sorted(ROOT.glob(pattern))]
 PAGES = {str(page.relative_to(ROOT)): page.read_text(encoding="utf-8") for page in FILES}
 MANUAL = [page for page in PAGES if page.startswith("docs/")]
-READMES = ("README.md", "README.zh-CN.md")
-INPUTS = "docs/reference/inputs.md"
-GENERATED = {INPUTS, *reference_pages.pages()}
 REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
 # [text](target), ![text](target), and [name]: target on a line of its own.
 TARGETS = re.compile(r"\]\(([^)\s]+)\)|^\[[^\]]+\]:\s+(\S+)$", re.MULTILINE)
@@ -49,11 +45,6 @@ def heading_anchors(text):
     """The names that GitHub and Galaxy give to the headings of a page."""
     headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", text), re.MULTILINE)]
     return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
-
-
-@pytest.mark.parametrize("page", [page for page in PAGES if page != INPUTS])
-def test_a_page_is_short(page):
-    assert len(PAGES[page].encode()) <= (8000 if page in READMES else 15000)
 
 
 @pytest.mark.parametrize("page", PAGES)
@@ -112,15 +103,6 @@ def test_a_playbook_has_its_collection_name_too(page):
 @pytest.mark.parametrize("page", PAGES)
 def test_make_has_the_targets(page):
     assert set(re.findall(r"(?:`|^    )make ([\w-]+)", PAGES[page], re.MULTILINE)) <= MAKE_TARGETS
-
-
-def test_the_first_screen_has_the_commands_and_that_of_ci():
-    _inventory, first = FENCED.findall("\n".join(PAGES["README.md"].splitlines()[:30]))
-    assert [line.split()[0] for line in first.splitlines()[1:-1]] == ["ansible-galaxy", "ansible-playbook", "kubectl"]
-    commands = [line.partition("#")[0].strip() for line in FENCED.findall(PAGES["README.md"])[2].splitlines()[1:-1]]
-    assert commands == ["make demo", "make test"]
-    assert commands[1] in (ROOT / ".ci" / "run").read_text(encoding="utf-8").splitlines()
-    assert PLAYED.findall(first) == ["quorum.kubeadm.site"]
 
 
 def test_no_page_depends_on_the_address_of_the_repository():

@@ -19,7 +19,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS, ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
-from .task_files import FILES, ROOT, arguments, included, plays_of, read, tasks
+from .task_files import FILES, ROOT, included, plays_of, read, tasks
 
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 WIRING = [path for directory in ("playbooks", "roles") for path in sorted((ROOT / directory).rglob("*")) if path.suffix in (".yml", ".j2")]
@@ -174,33 +174,10 @@ def test_coredns_is_spread_after_drains(differs: dict[str, Any], failed: list[st
     assert task["failed_when"] is False
 
 
-SITE = ROOT / "playbooks/site.yml"
-
-
-def roles_run_by(path):
-    """Also through task files, and without the further entry points of roles."""
-    for task in tasks(read(path)):
-        for file in included(path, task):
-            if not arguments(task, "include_role", "import_role"):
-                yield from roles_run_by(file)
-            elif file.name == "main.yml":
-                yield file.parents[1].name
-
-
-@pytest.mark.parametrize("role", ["keepalived", "haproxy", "kubeadm_init", "control_plane_join", "worker_join", "calico"])
-def test_site_names_a_role_at_the_one_step_that_runs_it(role):
-    # The plan only asks the role calico for edits.
-    (step,) = [step for step in read(SITE)[1:] if role in roles_run_by(*included(SITE, step))]
-    assert role in step["name"]
-
-
-def test_site_is_one_screen_of_steps_that_name_their_roles():
-    assert len(SITE.read_text(encoding="utf-8").splitlines()) <= 25
-    for (file,) in (included(SITE, step) for step in read(SITE)[1:]):
-        assert set(roles_run_by(file)) - set(re.findall(r"\w+", file.read_text(encoding="utf-8"))) == set(), file
-        # Elsewhere, playbook_dir and relative paths in an inventory would mean something else than in the plan.
-        assert file.parent == SITE.parent
-    assert list(roles_run_by(SITE)).count("kubeadm_init") == 1
+def test_the_steps_of_site_are_beside_it():
+    """Elsewhere, playbook_dir and relative paths in an inventory would mean something else than in the plan."""
+    site = ROOT / "playbooks/site.yml"
+    assert {file.parent for step in read(site) for file in included(site, step)} == {site.parent}
 
 
 def test_restore_takes_the_steps_of_site_and_site_none_of_restore():

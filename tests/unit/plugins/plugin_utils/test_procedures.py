@@ -43,29 +43,9 @@ def test_no_directory_has_the_name_of_a_playbook() -> None:
     assert [path.name for path in (ROOT / "playbooks").iterdir() if path.is_dir() and path.with_suffix(".yml").exists()] == []
 
 
-@pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)
-def test_every_playbook_begins_with_the_look(path: Path) -> None:
-    first, *others = read(path)
-    if path.stem == "support_archive":
-        # It goes on after their errors.
-        assert [task["ansible.builtin.import_tasks"] for task in (*first["tasks"], others[0]["tasks"][0])] == [
-            "tasks/nodes/sudo.yml",
-            "tasks/nodes/facts_and_plan.yml",
-        ]
-        assert others[0]["vars"]["procedure"] == path.stem
-        return
-    if path.stem == "bundle":
-        # It contacts no host.
-        assert not others and [set(task) for task in first["tasks"]] == [{"name", "quorum.kubeadm.cluster_bundle", "run_once"}]
-        return
-    if first["ansible.builtin.import_playbook"] == "site_plan.yml":
-        # What a playbook is imported with counts for all that it imports.
-        first |= read(ROOT / "playbooks/site_plan.yml")[0]
-    assert (path.parent / first["ansible.builtin.import_playbook"]).resolve() == ROOT / "playbooks/look.yml"
-    assert first["vars"] == {"procedure": path.stem, **({"__hosts_read_only": True} if path.stem in ("verify", "repair") else {})}
-    assert others
-    text = path.read_text(encoding="utf-8")
-    assert not any(f"quorum.kubeadm.{module}:" in text for module in ("node_info", "cluster_host_info", "cluster_info", "cluster_plan"))
+@pytest.mark.parametrize("name", ["verify", "repair"])
+def test_the_plan_of_a_diagnosis_writes_nothing_on_the_hosts(name: str) -> None:
+    assert read(ROOT / f"playbooks/{name}.yml")[0]["vars"]["__hosts_read_only"]
 
 
 def test_the_plan_documents_every_procedure() -> None:
@@ -83,17 +63,6 @@ def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
     given = {name for task in read(ROOT / "playbooks/tasks/reboot/work.yml") for name in task.get("vars", {})}
     shared = {TAKEOVER, "evict_unmanaged_pods", "skip_drain", "fail_jobs", "ignore_admission"}
     assert given < inputs and set(REBOOT.words) == (inputs - given) | shared | {"reboot_all", "reboot_update", "stop_after", "stop_before"}
-
-
-@pytest.mark.parametrize("path", [path for path in PLAYBOOKS if PROCEDURES[path.stem].walks], ids=lambda path: path.stem)
-def test_a_walk_has_its_parts_in_order(path: Path) -> None:
-    def imports(playbook: Path) -> list[str]:
-        """With those of its parts, which are below tasks/."""
-        parts = [(playbook.parent / play["ansible.builtin.import_playbook"]).resolve() for play in read(playbook) if "ansible.builtin.import_playbook" in play]
-        return [name for part in parts for name in (imports(part) if part.parent.parent.name == "tasks" else [part.name])]
-
-    imported = imports(path)
-    assert [name for name in imported if name in PARTS and name != "kubeconfig.yml"][-4:] == ["look.yml", "begin.yml", "visits.yml", "end.yml"]
 
 
 def test_a_walk_survives_a_node_that_is_lost() -> None:

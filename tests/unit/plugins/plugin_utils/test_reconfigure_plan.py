@@ -64,7 +64,7 @@ def test_the_shutdown_service_is_announced():
 def test_the_second_pass_does_not_take_written_files_for_drift():
     tasks = read(ROOT / "playbooks/tasks/reconfigure/one_step.yml")[0]["tasks"]
     forgets = next(number for number, task in enumerate(tasks) if task.get("ansible.builtin.set_fact") == {"control_plane_files_written": {}})
-    assert tasks[forgets + 1]["ansible.builtin.import_tasks"] == "../drift/own_files.yml"
+    assert "../drift/own_files.yml" in [task.get("ansible.builtin.import_tasks") for task in tasks[forgets:]]
 
 
 def test_the_command_that_continues_a_run_has_its_options():

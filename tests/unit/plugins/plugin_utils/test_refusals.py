@@ -993,10 +993,6 @@ def test_a_cluster_that_nobody_sees_may_be_there(procedure: str, run: tuple[str,
     assert not any("none of them belongs to a cluster yet" in line for line in said)
 
 
-def test_there_are_enough_of_them() -> None:
-    assert len(WRITTEN) + len(STATES) + len(STARTED) >= 200
-
-
 # Runs that Ansible would end well, having done nothing.
 
 

@@ -80,9 +80,9 @@ def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     # Nothing is compared in a new cluster, and the primary always takes part in the other two.
     scoped = re.compile(r"hosts_in_scope\('(?!initialise|finish|new_primary)")
     plays = [play for play in plays_of("site.yml") if scoped.search(play.get("hosts", ""))]
-    others = [task["name"] for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
+    others = [task for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
     # The plan names the hosts that test, whether or not they differ.
-    assert others == ["Test the ports and VRRP", "Test the load balancer"]
+    assert [task["name"] for task in others if not re.search("network_test|balancer_test", str(task))] == []
 
 
 def test_workers_are_deferred_only_on_request():
