@@ -24,7 +24,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, read_inputs
@@ -134,15 +133,14 @@ class ActionModule(ControllerAction):
             # Only a playbook that plans again, after a part of its work, passes `everybody`.
             if "everybody" in task_vars or task_vars.get("__round", {}).get("history", {}).get("applied"):
                 text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
-            failure = refuse(text, len(refused.problems))
-            return plan_keys.failed(self._task.args, failure, refused.problems)
+            return refuse(text, len(refused.problems))
         if procedure.gives_steps:
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
         plan["summary"] += rule_lines(rules, request, plan, time.time())
         plan["warnings"] += rule_warnings(rules, request, plan)
         # The first plan has said it.
         print_lines([] if request.drained else plan["summary"])
-        result = {"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]}
+        result = {"changed": False, "plan": plan, "warnings": plan["warnings"]}
         if TAKEOVER in procedure.words:
             result["options"] = options_of(request, context.CLIARGS.get("subset") or "")
         return hidden({**result, "rules": asdict(rules)} if rules else result)

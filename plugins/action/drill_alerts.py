@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
@@ -21,7 +20,7 @@ class ActionModule(ControllerAction):
     OPTIONS = {
         "prometheus": {"type": "str", "required": True},
         "cluster": {"type": "str", "required": True},
-        "fault": {"type": "str", "required": True, "choices": [*FAULTS, *FAULT_ALIASES]},
+        "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
         "repeat": {"type": "int", "default": 1},
         "scene": {"type": "dict", "required": True},
         "control_planes": {"type": "list", "elements": "str", "required": True},
@@ -32,7 +31,7 @@ class ActionModule(ControllerAction):
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        fault, scene, control_planes = current_fault(arguments["fault"]), arguments["scene"], arguments["control_planes"]
+        fault, scene, control_planes = arguments["fault"], arguments["scene"], arguments["control_planes"]
         if arguments["repeat"] != watched_round(fault):
             return {"changed": False, "hold": 0}
         members = len(control_planes) if arguments["stacked_etcd"] else 0

@@ -12,7 +12,6 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import forwarded_ports, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
@@ -26,7 +25,7 @@ class ActionModule(ControllerAction):
     _supports_check_mode = False
     OPTIONS = {
         "path": {"type": "path", "required": True},
-        "fault": {"type": "str", "required": True, "choices": [*FAULTS, *FAULT_ALIASES]},
+        "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
         "repeat": {"type": "int", "default": 1},
         "scene": {"type": "dict", "required": True},
         "events": {"type": "list", "elements": "list", "default": []},
@@ -39,10 +38,10 @@ class ActionModule(ControllerAction):
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        fault, repeat, scene = FAULTS[current_fault(arguments["fault"])], arguments["repeat"], without_aliases(arguments["scene"])
+        fault, repeat, scene = FAULTS[arguments["fault"]], arguments["repeat"], arguments["scene"]
         records = {one["item"]: [json.loads(line) for line in one["records"].splitlines()] for one in arguments["measured"] if one.get("records")}
         events = [(str(one[0]), float(one[1])) for one in arguments["events"]]
-        figures = {host: with_aliases(analyse(lines, events)) for host, lines in records.items()}
+        figures = {host: analyse(lines, events) for host, lines in records.items()}
         loaded = connections(arguments["load"]) if fault.load else None
         view = scene.get("pods")
         pods = pod_view.of_round(view, arguments["pods"], records.get(view["host"], []), events) if view else None
@@ -62,7 +61,7 @@ class ActionModule(ControllerAction):
             **({"stalls": arguments["stalls"]} if arguments["stalls"] else {}),
             **({} if arguments["alerts"] is None else {"alerts": arguments["alerts"]}),
         }
-        atomic.write(Path(arguments["path"]), json.dumps(with_aliases(kept), separators=(",", ":")) + "\n", mode=None)
+        atomic.write(Path(arguments["path"]), json.dumps(kept, separators=(",", ":")) + "\n", mode=None)
         for host, one in figures.items():
             bad = arguments["problem"] or one["problems"] or one["lost_writes"]
             Display().display(

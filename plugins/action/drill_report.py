@@ -13,13 +13,13 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves, forwarded_ports, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import together
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.stored_rounds import current_round
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
 
 
@@ -46,7 +46,7 @@ class ActionModule(ControllerAction):
         directory = Path(arguments["directory"])
         stored = [json.loads(path.read_text(encoding="utf-8")) for path in sorted((directory / "rounds").glob("*.json"))]
         rounds = [current_round(one) for one in stored]
-        timings = Timings.of({**together(without_aliases(one["timings"]) for one in arguments["configured"]), **without_aliases(arguments["timings"])})
+        timings = Timings.of({**together(one["timings"] for one in arguments["configured"]), **arguments["timings"]})
         computed = {case.fault: case for case in worst_cases(timings)}
         pods = {
             name: pod_view.of_fault(fault, views, arguments["node_loss_budget"], arguments["pod_limits"])
@@ -82,12 +82,10 @@ class ActionModule(ControllerAction):
                 if rows[-1]["moves"]:
                     rows[-1]["problems"] += filter(None, map(drill_moves.explanation, of_it))
         doubted = doubt([list(one["figures"].values()) for one in rounds if "load" not in one])
-        # Programs find a fault under the name by which they asked for it.
-        asked = {current_fault(one["fault"]): one["fault"] for one in stored}
         alerts = {one["fault"]: {"alerts": one["alerts"]} for one in rounds if "alerts" in one}
         seen = {name: {key: part[name] for key, part in (("pods", pods), ("ports", ports)) if name in part} for name in FAULTS}
-        faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {}), **seen.get(one["fault"], {})}) for one in rows]
-        summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
+        faults = [{**one, **alerts.get(one["fault"], {}), **seen.get(one["fault"], {})} for one in rows]
+        summary = {"cluster": arguments["cluster"], "timings": timings.__dict__, "faults": faults, "doubt": doubted}
         atomic.write(directory / "drill.json", json.dumps(summary, indent=2) + "\n", mode=None)
         computed_from = {name: case.computed_from for name, case in computed.items()}
         of_ports = forwarded_ports.cells(ports)

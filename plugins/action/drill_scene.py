@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
@@ -19,7 +18,7 @@ class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
     OPTIONS = {
-        "fault": {"type": "str", "required": True, "choices": [*FAULTS, *FAULT_ALIASES]},
+        "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
         "repeat": {"type": "int", "default": 1},
         "looked": {"type": "list", "elements": "dict", "required": True},
         "etcd_leader": {"type": "str", "default": ""},
@@ -36,7 +35,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         scene = set_scene(
-            fault=current_fault(arguments["fault"]),
+            fault=arguments["fault"],
             repeat=arguments["repeat"],
             found={one["item"]: one["proxy"] for one in arguments["looked"] if "proxy" in one},
             etcd_leader=arguments["etcd_leader"],
@@ -49,9 +48,9 @@ class ActionModule(ControllerAction):
             worker=arguments["worker"],
         )
         try:
-            pods = view_of(FAULTS[current_fault(arguments["fault"])], scene, arguments["nodes"], arguments["pod_view"], arguments["node_loss_budget"])
+            pods = view_of(FAULTS[arguments["fault"]], scene, arguments["nodes"], arguments["pod_view"], arguments["node_loss_budget"])
         except RefusedValue as error:
             pods = {}
             scene["problems"].append(str(error))
-        shown = with_aliases({**scene, "pods": pods})
+        shown = {**scene, "pods": pods}
         return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": shown}

@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 
 OPTIONS = """
 options:
   fault:
-    description: What is broken; C(docs/operations/drill.md) describes each. The names V(holder_...) are aliases of V(active_router_...).
+    description: What is broken; C(docs/operations/drill.md) describes each.
     type: str
     choices: [%s]
 """
@@ -66,5 +65,5 @@ options:
 """
 
 
-ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join([*FAULTS, *FAULT_ALIASES])
+ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join(FAULTS)
 ModuleDocFragment.ROUND = ModuleDocFragment.DOCUMENTATION + REPEATED

@@ -12,6 +12,5 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options: {}
 notes:
-  - This module is internal. The collection's own playbooks and roles use it, and it is not meant to be called directly. Tasks that do call it keep working in
-    later releases.
+  - This module is internal. The collection's own playbooks and roles use it, and it is not meant to be called directly. Any release may change or remove it.
 """

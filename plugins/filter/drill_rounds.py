@@ -10,7 +10,6 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import UNLIMITED, UNLIMITED_ROUND
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import check_targets, rounds_of
@@ -73,16 +72,15 @@ def drill_rounds(
     faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True, alerts: bool = False, nodes: Mapping[str, Any] | None = None, worker: str = ""
 ) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
-    asked = {current_fault(fault): fault for fault in faults}
     try:
-        rounds = rounds_of([current_fault(fault) for fault in faults], int(repeats), stacked_etcd)
+        rounds = rounds_of(faults, int(repeats), stacked_etcd)
         if nodes:
-            check_targets(list(asked), nodes, worker)
+            check_targets(faults, nodes, worker)
     except RefusedValue as error:
         raise AnsibleFilterError(str(error)) from error
     if alerts and (1, UNLIMITED) in rounds:
         rounds.append((UNLIMITED_ROUND, UNLIMITED))
-    return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds]
+    return rounds
 
 
 class FilterModule:

@@ -425,24 +425,4 @@ plan:
       description: The lines that M(quorum.kubeadm.cluster_summary) prints when all is done; empty where it finds its own.
       type: list
       elements: str
-    failover_budget:
-      description: The same as in RV(plan.inputs). Only when the task does not set O(procedure).
-      type: float
-    proxy_maxconn:
-      description: The same as in RV(plan.inputs). Only when the task does not set O(procedure).
-      type: int
-    statistics:
-      description: C(port) and C(user) of HAProxy's statistics page. Only when the task does not set O(procedure).
-      type: dict
-    kubernetes:
-      description: The version and the source of Kubernetes, as in release 0.1.0. Only when the task does not set O(procedure).
-      type: dict
-    pod_network:
-      description: The inputs of the pod network, as in release 0.1.0. Only when the task does not set O(procedure).
-      type: dict
-problems:
-  description: Everything that is wrong, each with C(subject), C(wrong) and C(write).
-  returned: when the plan is refused and the task does not set O(procedure)
-  type: list
-  elements: dict
 """

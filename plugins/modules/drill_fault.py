@@ -108,7 +108,6 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
@@ -136,7 +135,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "state": {"type": "str", "choices": ["present", "ended", "absent"], "default": "present"},
-            "fault": {"type": "str", "choices": [*FAULTS, *FAULT_ALIASES]},
+            "fault": {"type": "str", "choices": list(FAULTS)},
             "interface": {"type": "str", "default": "eth0"},
             "break_command": {"type": "list", "elements": "str", "default": []},
             "mend_command": {"type": "list", "elements": "str", "default": []},
@@ -162,7 +161,7 @@ def main() -> None:
             if options["break_command"]:
                 recipe = command_recipe(options["break_command"], options["mend_command"])
             else:
-                recipe = own_means(current_fault(options["fault"]), Means(options["interface"], packet_filter()))
+                recipe = own_means(options["fault"], Means(options["interface"], packet_filter()))
             job = {"breaks": recipe.breaks, "mends": recipe.mends, "lead": options["lead"], "hold": options["hold"]}
             guard.start(drill_guard, job, seconds)
             wanted = "started" if options["returns_first"] else "mended"

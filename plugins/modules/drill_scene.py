@@ -99,9 +99,6 @@ scene:
     active_router:
       description: Who has the address.
       type: str
-    holder:
-      description: An alias of RV(scene.active_router).
-      type: str
     target:
       description: The host on which the fault is injected.
       type: str

@@ -52,7 +52,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import with_aliases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import of_etcd, of_haproxy, of_keepalived, systemd_milliseconds
 
@@ -81,7 +80,7 @@ def main() -> None:
     properties = dict(line.partition("=")[::2] for line in shown.splitlines())
     if properties.get("Restart", "no") != "no":
         timings["keepalived_restart"] = systemd_milliseconds(properties.get("RestartUSec", ""))
-    module.exit_json(changed=False, timings=with_aliases(timings))
+    module.exit_json(changed=False, timings=timings)
 
 
 if __name__ == "__main__":

@@ -146,9 +146,9 @@ from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import write_public
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished

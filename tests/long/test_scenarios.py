@@ -16,7 +16,6 @@ SCENARIOS = {
     "life": "life",
     "cloud": "cloud",
     "balancer_test": "balancer_test",
-    "release_0_1": "release_0_1",
     "refused": "refused",
     "roles-of-a-machine": "node firewall containerd kubernetes endpoint renewal_timer orderly_shutdown",
     "roles-that-build": "reboot control_plane_files kubeadm_patches kubeadm_init control_plane_join worker_join calico",

@@ -48,7 +48,6 @@ LAYERS = [
     "module_utils._metrics",  # the metrics exporter
     "module_utils._support",  # what a support archive reads on a host
     "module_utils._drill",  # fault injection and the measuring clients
-    "module_utils._compat",  # options and Python names of earlier releases; `controller_0_1` is a frozen copy of code that is now in `plugin_utils`
     "plugin_utils._base",  # problems, value conversion, wording of lists
     "plugin_utils._schemas",  # flags, feature gates and fields of each Kubernetes minor version
     "plugin_utils._formats",  # kubeconfigs, patches, containerd's configuration, Calico's manifest, the snapshot archive
@@ -71,14 +70,9 @@ LAYERS = [
     "plugin_utils._report",  # Services and URLs in the report of a rolling procedure
     "plugin_utils._terminal",  # what the callbacks print and write: progress, errors, the result as JSON
     "plugin_utils._ansible",  # helpers for action and callback plugins
-    "plugin_utils._compat",  # results and Python names of earlier releases
 ]
-# Only `python -m` runs it, which follows no redirect.
-OUTSIDE_PACKAGES = {"plugin_utils.cluster_inputs.py"}
 # The definitions of all inputs: a table without logic.
 TABLES = {"plugins/plugin_utils/_inputs/cluster_inputs.py"}
-# Copies of released files, which do not change any more.
-FROZEN = "plugins/module_utils/_compat/controller_0_1/"
 PAGES = {"DOCUMENTATION", "EXAMPLES", "RETURN"}
 
 
@@ -103,7 +97,7 @@ def test_a_package_imports_only_from_those_below_it(layer):
 
 
 def test_every_file_is_in_a_package():
-    assert {".".join(path.relative_to(PLUGINS).parts[:2]) for path in PLUGINS.glob("*_utils/**/*.py")} == {*LAYERS, *OUTSIDE_PACKAGES}
+    assert {".".join(path.relative_to(PLUGINS).parts[:2]) for path in PLUGINS.glob("*_utils/**/*.py")} == set(LAYERS)
 
 
 def test_modules_import_nothing_of_the_controller():
@@ -119,7 +113,7 @@ def lines_of_logic(path):
 
 def test_a_file_has_at_most_500_lines_of_logic():
     sizes = {str(path.relative_to(PLUGINS.parent)): lines_of_logic(path) for path in (*PLUGINS.rglob("*.py"), *PLUGINS.parent.glob("roles/*/files/*.py"))}
-    assert {path: size for path, size in sizes.items() if size > 500 and path not in TABLES and not path.startswith(FROZEN)} == {}
+    assert {path: size for path, size in sizes.items() if size > 500 and path not in TABLES} == {}
 
 
 @pytest.mark.parametrize("table", sorted(TABLES))
@@ -189,6 +183,6 @@ def test_only_the_owner_of_a_mechanism_makes_its_raw_calls(mechanism):
     raw, owners, exceptions = MECHANISMS[mechanism]
     allowed = [*owners, *(name for names in exceptions.values() for name in names)]
     plugins = PLUGINS.glob("module*/**/*.py" if mechanism in ONLY_ON_HOSTS else "**/*.py")
-    files = [path for path in (*plugins, *PLUGINS.parent.glob("roles/*/files/*.py")) if FROZEN not in str(path)]
+    files = [*plugins, *PLUGINS.parent.glob("roles/*/files/*.py")]
     calling = [path for path in files if re.search(raw, path.read_text(encoding="utf-8"))]
     assert sorted(next(filter(path.match, allowed), str(path)) for path in calling) == sorted(allowed)

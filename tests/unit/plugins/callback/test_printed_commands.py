@@ -162,7 +162,7 @@ def test_a_narrow_terminal_does_not_break_a_command(text, environment):
 
 
 def test_every_command_in_the_source_is_one_that_its_playbook_accepts():
-    texts = [text for path in ROOT.glob("plugins/**/*.py") if "_compat" not in path.parts for text in messages(path)]
+    texts = [text for path in ROOT.glob("plugins/**/*.py") for text in messages(path)]
     texts += [path.read_text(encoding="utf-8") for path in (*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml"))]
     found = {one for text in texts for one in re.findall(r"(?:ansible-playbook|\b[Rr]un) quorum\.kubeadm\.([a-z_]+)((?: --?[a-z]+(?: [^\s`]+)?)*)", text)}
     assert len(found) > 20

@@ -119,7 +119,6 @@ def test_timings_are_read_from_files(monkeypatch: pytest.MonkeyPatch, capsys: py
     with patch_module_args({"haproxy": str(FIXTURES / "haproxy.cfg"), "keepalived": str(FIXTURES / "keepalived.conf")}), pytest.raises(SystemExit):
         module.main()
     timings = json.loads(capsys.readouterr().out)["timings"]
-    assert timings["advert"] == timings["advertisement"]
     assert (timings["advertisement"], timings["check_interval"], timings["priority"], timings["keepalived_restart"]) == (100, 100, 200, 100)
     # A control plane beside separate proxies has etcd alone.
     with patch_module_args({"haproxy": "/no/such/file", "keepalived": "/no/such/file", "etcd": str(FIXTURES / "etcd.yaml")}), pytest.raises(SystemExit):

@@ -10,8 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_summary import verify_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
 
 COMMAND = "ansible-playbook quorum.kubeadm.verify -i inventory"
 

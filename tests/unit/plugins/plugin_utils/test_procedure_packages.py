@@ -94,7 +94,7 @@ def test_the_packages_are_the_registered_procedures():
 
 def shared_files():
     files = [path for folder in ("plugin_utils", "action", "filter", "lookup", "callback") for path in (PLUGINS / folder).rglob("*.py")]
-    return [path for path in files if path.parent.parent != PACKAGES and not {"_compat", "_states"} & set(path.parts)]
+    return [path for path in files if path.parent.parent != PACKAGES and "_states" not in path.parts]
 
 
 def names_in(nodes):

@@ -13,14 +13,14 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.kubeadm_options import INIT, JOIN, init_params, join_params
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_options import INIT, JOIN, init_params, join_params
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config, kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init, kubeadm_join
 
-from ..plugins.modules.conftest import module_runner  # noqa: F401  # pylint: disable=unused-import
+from ..modules.conftest import module_runner  # noqa: F401  # pylint: disable=unused-import
 
-ROOT = Path(__file__).parents[3]
-RELEASED = json.loads((ROOT / "tests/unit/fixtures/release_0_1/kubeadm_documents.json").read_text(encoding="utf-8"))
+ROOT = Path(__file__).parents[4]
+RELEASED = json.loads((ROOT / "tests/unit/fixtures/simple_kubeadm_options.json").read_text(encoding="utf-8"))
 EMPTY = {"cluster_configuration": {}, "init_configuration": {}, "kubelet_configuration": {}, "kube_proxy_configuration": {}, "certificate_key": None}
 CLUSTER = {"kubernetesVersion": "v1.37.2", "controlPlaneEndpoint": "api.example.com:6443"}
 

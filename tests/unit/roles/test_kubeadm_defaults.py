@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The defaults of the kubeadm roles are those of release 0.1.0, and change no document that a play gives."""
+"""The defaults of the kubeadm roles make documents by themselves, and change no document that a play gives."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.kubeadm_options import init_params, join_params
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_options import init_params, join_params
 
 from ..task_files import ROOT
 
