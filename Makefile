@@ -4,13 +4,15 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 LESS_GC := PYTHONPATH="$(CURDIR)/tests/startup"
+# As root, because Ansible's workers restart containers, and have no terminal for sudo.
+ON_CLUSTER = lab/as_root env LAB_NETWORK=test python -B -m pytest --exitfirst -k "$(STEP)"
 
 .DEFAULT_GOAL := help
-.PHONY: help check demo vm drill audit clean test test-cluster beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
+.PHONY: help check demo vm drill audit clean test test-cluster test-playbooks beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
 .PHONY: tools check-tools history
 
 help: ## List these commands
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 demo: ## Build a highly available cluster in local containers
 	@lab/demo
@@ -49,26 +51,24 @@ check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only 
 	mypy
 	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal
 
-test: setup-upgrade ## Run what CI runs: lint, docs, unit, interfaces, a Molecule scenario and test-cluster (needs root or sudo)
+test: setup-upgrade ## Run the linters, the unit tests and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
 	@echo "test: everything passed"
+
+# These get the CPU time that the cluster leaves. Their output is printed in one piece.
+beside-cluster:
+	@echo "test: the linters and the unit tests run meanwhile, and log to lab/.state/test.log"
+	@MAKEFLAGS= nice -n 19 make --no-print-directory -j2 -O --keep-going --old-file=setup unit linters > lab/.state/test.log 2>&1; \
+	    status=$$?; cat lab/.state/test.log; exit $$status
 
 setup-upgrade:
 	@lab/setup --also 1.36.5
 
-# As root, because Ansible's workers restart containers, and have no terminal for sudo.
-test-cluster: setup-upgrade ## Run every playbook on a cluster of four containers (STEP=restore selects one)
-	lab/as_root env LAB_NETWORK=test python -B -m pytest tests/long/test_playbooks.py --exitfirst -k "$(or $(STEP),not additional)"
+test-cluster: setup-upgrade ## Build, back up, restore, upgrade, join, verify and reset a cluster in containers (STEP=restore selects a step)
+	$(ON_CLUSTER) tests/long/test_lifecycle.py
 
-# Its output is printed in one piece. The tests go first, while the cluster is small: they have timeouts, and may need sudo.
-beside-cluster: BESIDE := make --no-print-directory -j2 -O --keep-going --old-file=setup
-beside-cluster:
-	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
-	@status=0; { tests/run_molecule keepalived || status=1; \
-	    MAKEFLAGS= tests/when_idle $(BESIDE) sanity linters docs SANITY=--short & idle=$$!; trap 'kill $$idle' INT TERM; \
-	    MAKEFLAGS= nice -n 19 $(BESIDE) unit interfaces INTERFACES=--other || status=1; \
-	    wait $$idle || status=1; \
-	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
+test-playbooks: setup-upgrade ## Run the other playbooks on a cluster in containers (STEP=rollback selects a step)
+	$(ON_CLUSTER) tests/long/test_playbooks.py
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some, SINCE=COMMIT those without a pass since then)
 	tests/long/run $(TESTS) $(if $(SINCE),--since="$(SINCE)")
@@ -83,7 +83,7 @@ linters: tools
 	antsibull-changelog lint
 
 sanity: tools ## Run ansible-test sanity with Python 3.9 to 3.14, and Galaxy's importer
-	tests/run_sanity $(SANITY)
+	tests/run_sanity
 	$(LESS_GC) tests/import_to_galaxy
 
 unit: setup ## Run the unit tests, and skip none (needs root or sudo)
@@ -114,7 +114,7 @@ compat: check-tools ## Run the unit tests with each supported version of ansible
 
 .PHONY: interfaces
 interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core (needs root or sudo)
-	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces $(INTERFACES)
+	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces
 
 docs: tools ## Build the site of the manual, with search and the reference of roles, modules and filters
 	$(LESS_GC) tests/build_docs

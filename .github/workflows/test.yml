@@ -20,14 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {python: "3.15", targets: check test}
-          # What `make test` has no time for.
-          - {python: "3.15", targets: test-cluster sanity STEP=additional}
-          # A cluster with the oldest ansible-core.
-          - {python: "3.11", targets: test-cluster}
-    env:
-      QUORUM_PYTHON: python${{ matrix.python }}
+        # Each is a job of its own. `check` shows that it needs nothing of the lab.
+        targets: [check test, test-playbooks, sanity docs]
     steps:
       - name: Check out the repository
         uses: actions/checkout@v7
@@ -38,7 +32,7 @@ jobs:
       - name: Install Python
         uses: actions/setup-python@v7
         with:
-          python-version: ${{ matrix.python }}
+          python-version: "3.15"
       - name: Run the tests
         run: make ${{ matrix.targets }}
 

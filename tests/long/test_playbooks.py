@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every playbook, in its shortest real form, on one dual-stack cluster in use. `make test` runs all steps but those marked `additional`.
+"""`make test-playbooks`: the playbooks that test_lifecycle.py leaves out, each in its shortest real form, on one dual-stack cluster in use.
 
 The cluster has one control plane for as long as that will do. No assertion limits a duration.
 """
@@ -9,69 +9,45 @@ The cluster has one control plane for as long as that will do. No assertion limi
 from __future__ import annotations
 
 import base64
-import contextlib
-import gzip
-import json
 import ssl
 import tarfile
 import urllib.request
 
 import pytest
-from harness import bundles, by_hand, checks, client, forwarded, harmful, in_use, machines, repair, trial, wording
-from harness.commands import STATE
+from harness import bundles, by_hand, checks, client, forwarded, harmful, in_use, machines, repair, steps, trial, wording
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
+from harness.steps import assert_works, etcd_voters, in_terminal, needs, no_bytecode_written
 
 CP1, CP2, CP3, W1 = ALL = machines.with_families("dual", *machines.CONTROL_PLANES, machines.W1)
 SMALL, SHRUNK = (CP1, W1), (CP1, CP2, W1)
 VIP = Machine("vip", f"{NETWORK.addresses}10")
-KUBECONFIG = STATE / f"kubeconfig-playbooks-{NETWORK.name}"
 NEW_KEY = {"name": "second", "secret": base64.b64encode(b"not a secret either: a lab's key").decode()}
-BYTECODE = "/run/quorum.kubeadm.bytecode"
-COREDNS = ("deployment/coredns", "--namespace=kube-system")
 
 # The inputs at each stage.
 MOVED = {
-    **PREVIOUS,
+    **steps.INPUTS,
     "cluster_endpoint_second_address": VIP.ipv6,
     "cluster_pod_subnets": ["10.244.0.0/16", "fd00:10:244::/56"],
     "cluster_service_subnets": ["10.96.0.0/12", "fd00:10:96::/112"],
-    # Saves a second worker.
-    "cluster_kubeadm_node_config": {"nodeRegistration": {"taints": []}},
     # By default containerd reads the statistics of every container each second.
     "cluster_containerd_config": {"plugins": {"io.containerd.cri.v1.runtime": {"stats_collect_period": "30s"}}},
     "cluster_encryption_keys": [in_use.KEY],
     "cluster_metrics_networks": [f"{NETWORK.addresses}1"],
-    "cluster_fetch_kubeconfig_to": str(KUBECONFIG),
 }
 BUILT = {**MOVED, "cluster_endpoint_name": "old.lab.test", "cluster_endpoint_port": 17443}
 ROTATED = {**MOVED, "cluster_encryption_keys": [NEW_KEY]}
 FLAG = {"apiServer": {"extraArgs": [{"name": "event-ttl", "value": "2h"}]}}
 RECONFIGURED = {**ROTATED, "cluster_extra_sans": ["k8s.lab.test"], "cluster_kubeadm_config": {**PREVIOUS["cluster_kubeadm_config"], **FLAG}}
-UPGRADED = {**RECONFIGURED, "cluster_kubernetes_version": VERSION, "cluster_kubeadm_config": FLAG}
 # With the control planes among the backends, their join and removal change those.
 PORT = {"port": 80, "target_port": client.SERVED_PORT, "nodes": ["workers", "control_planes"], "health_check": {"path": "/hostname"}}
-FORWARDING = {**UPGRADED, "cluster_forwarded_ports": [PORT]}
-
-
-def needs(inputs, nodes):
-    return pytest.mark.needs(inputs, nodes, reusable=True)
+FORWARDING = {**RECONFIGURED, "cluster_forwarded_ports": [PORT]}
+UPGRADED = {**FORWARDING, "cluster_kubernetes_version": VERSION, "cluster_kubeadm_config": FLAG}
 
 
 @pytest.fixture(autouse=True)
 def applications(cluster):
-    if "served-pods" not in client.names("namespaces"):
-        client.run_served_pods()
-        in_use.furnish(W1)
-
-
-def assert_works(nodes):
-    """Otherwise the next test would build a new cluster, and hide the damage."""
-    for node in nodes:
-        client.wait_for_readiness(node, "True")
-    assert client.names("nodes") == [node.name for node in nodes]
-    checks.assert_idle(nodes)
-    in_use.assert_intact(W1)
+    steps.run_applications()
 
 
 def assert_forwards(nodes):
@@ -89,35 +65,6 @@ def run_measured(cluster, playbook, *words, drained=False, **variables):
     return checks.assert_service_answered(run)
 
 
-def in_terminal(cluster, playbook):
-    """With the output that a user sees."""
-    words = ("ansible-playbook", f"quorum.kubeadm.{playbook}", "-i", cluster.inventory.path)
-    return cluster.start_command(playbook, *words, ANSIBLE_STDOUT_CALLBACK="quorum.kubeadm.terminal").succeeds()
-
-
-@contextlib.contextmanager
-def no_bytecode_written():
-    W1.run("mv", BYTECODE, f"{BYTECODE}.aside")
-    yield
-    assert not W1.exists(BYTECODE)
-    W1.run("mv", f"{BYTECODE}.aside", BYTECODE)
-
-
-@contextlib.contextmanager
-def edited_and_upgraded(cluster, nodes):
-    client.kubectl("set", "resources", *COREDNS, "--limits=memory=512Mi")
-    cluster.inventory.describe(UPGRADED)
-    yield
-    checks.assert_version(VERSION, nodes)
-    assert {json.loads(client.kubectl_at(node, "get", "--raw=/version"))["gitVersion"] for node in nodes if node != W1} == {f"v{VERSION}"}
-    assert client.kubectl("get", *COREDNS, "--output=jsonpath={..limits.memory}") == "512Mi"
-    assert_works(nodes)
-
-
-def etcd_voters():
-    return sorted(member["name"] for member in client.etcd("cluster/member/list", {})["members"] if not member.get("isLearner"))
-
-
 def keys_in_use():
     return {value.split(b":")[4].decode() for value in client.stored_secrets().values()}
 
@@ -128,20 +75,6 @@ def served_certificate(node):
 
 def has_flag(node):
     return "--event-ttl=2h" in "".join(node.running("kube-apiserver"))
-
-
-@needs(BUILT, SMALL)
-def test_site_builds_a_cluster(cluster):
-    checks.assert_version(PREVIOUS_VERSION, SMALL)
-    W1.write("/root/fetched", KUBECONFIG.read_text())
-    assert W1.run("kubectl", "--kubeconfig=/root/fetched", "get", "nodes", "--output=name").split() == ["node/cp1", "node/w1"]
-    assert_works(SMALL)
-
-
-@needs(BUILT, SMALL)
-def test_verify_passes(cluster):
-    with no_bytecode_written():
-        assert checks.assert_healthy(cluster, SMALL).lines("^Cause: ") == []
 
 
 @needs(BUILT, SMALL)
@@ -253,7 +186,6 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
     assert_works(SMALL)
 
 
-@pytest.mark.additional
 @needs(RECONFIGURED, SMALL)
 def test_reconfigure_takes_a_harmful_setting_back(cluster):
     before = CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml")
@@ -290,46 +222,8 @@ def test_reboot_restarts_one_node(cluster, tmp_path):
     assert_works(SMALL)
 
 
-def take_snapshot(cluster, vault, directory):
-    cluster.run("snapshot", vault, cluster_snapshot_directory=directory)
-    (archive,) = directory.glob("*.tar")
-    return archive
-
-
 @needs(RECONFIGURED, SMALL)
-def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
-    with tarfile.open(take_snapshot(cluster, vault, tmp_path / "snapshots")) as archive:
-        files = {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
-    assert {content[:14] for name, content in files.items() if name.startswith(("files/", "secrets"))} == {b"$ANSIBLE_VAULT"}
-    database = next(content for name, content in files.items() if name.startswith("etcd/"))
-    with pytest.raises(gzip.BadGzipFile):
-        gzip.decompress(database)
-
-
-@needs(RECONFIGURED, SMALL)
-def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
-    client.kubectl("create", "secret", "generic", "before")
-    archive = take_snapshot(cluster, vault, tmp_path / "snapshots")
-    client.kubectl("delete", "secret", "before")
-    client.kubectl("create", "secret", "generic", "after")
-    ledger = W1.run("crictl", "ps", "--quiet", "--name=ledger")
-    assert ledger
-
-    cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
-    assert client.names("secrets") == ["before"]
-    CP1.shell("test -s /var/lib/quorum.kubeadm/replaced/*/etcd/member/snap/db")
-    assert W1.run("crictl", "ps", "--quiet", "--name=ledger") == ledger
-    assert_works(SMALL)
-
-
-@needs(RECONFIGURED, SMALL)
-def test_upgrade_keeps_an_edit(cluster):
-    with edited_and_upgraded(cluster, SMALL):
-        cluster.run("upgrade")
-
-
-@needs(UPGRADED, SMALL)
-def test_site_joins_two_control_planes(cluster):
+def test_site_joins_two_control_planes_and_forwards_a_port(cluster):
     machines.create(CP2, CP3)
     cluster.inventory.reset(FORWARDING, ALL)
     cluster.run("site")
@@ -340,6 +234,13 @@ def test_site_joins_two_control_planes(cluster):
 
 
 @needs(FORWARDING, ALL)
+def test_upgrade_loses_no_request_and_no_edit(cluster):
+    with steps.edited_and_upgraded(cluster, UPGRADED, ALL):
+        run_measured(cluster, "upgrade", drained=True)
+    assert_forwards(ALL)
+
+
+@needs(UPGRADED, ALL)
 def test_renew_certificates_renews_those_of_one_node(cluster):
     before = {node: served_certificate(node) for node in (CP1, CP2, CP3)}
     checks.assert_changed_nothing(cluster.run("renew_certificates"))
@@ -348,7 +249,7 @@ def test_renew_certificates_renews_those_of_one_node(cluster):
     assert_works(ALL)
 
 
-@needs(FORWARDING, ALL)
+@needs(UPGRADED, ALL)
 def test_drill_moves_the_virtual_ip(cluster):
     # `make drill` has the real limits, and the rate that they need. That many TLS handshakes saturate a slow machine.
     budgets = {"cluster_failover_budget": 60, "drill_write_budget": 60}
@@ -359,7 +260,7 @@ def test_drill_moves_the_virtual_ip(cluster):
     assert_forwards(ALL)
 
 
-@needs(FORWARDING, ALL)
+@needs(UPGRADED, ALL)
 def test_repair_rebuilds_a_torn_member(cluster):
     members, containers = repair.member_ids(), repair.application_containers(ALL)
     repair.tear_database(CP3)
@@ -372,10 +273,10 @@ def test_repair_rebuilds_a_torn_member(cluster):
     assert_works(ALL)
 
 
-@needs(FORWARDING, ALL)
+@needs(UPGRADED, ALL)
 def test_remove_node_removes_a_control_plane(cluster):
     run_measured(cluster, "remove_node", remove="cp3")
-    cluster.inventory.reset(FORWARDING, SHRUNK)
+    cluster.inventory.reset(UPGRADED, SHRUNK)
     assert etcd_voters() == ["cp1", "cp2"]
     assert not CP3.exists("/etc/kubernetes/pki/ca.key")
     assert CP3.address not in CP1.read("/etc/haproxy/haproxy.cfg")
@@ -384,7 +285,7 @@ def test_remove_node_removes_a_control_plane(cluster):
     assert_forwards(SHRUNK)
 
 
-@needs(FORWARDING, SHRUNK)
+@needs(UPGRADED, SHRUNK)
 def test_site_changes_only_what_differs(cluster):
     unchanged = in_terminal(cluster, "site").says("3 hosts, none changed")
     assert unchanged.lines("  ✓ |^Corrected") == []
@@ -393,18 +294,8 @@ def test_site_changes_only_what_differs(cluster):
     assert CP2.status("systemctl", "is-enabled", "keepalived.service") == 0
 
 
-@pytest.mark.needs(FORWARDING, SHRUNK)
-def test_reset_removes_the_cluster(cluster):
+@pytest.mark.needs(UPGRADED, SHRUNK)
+def test_reset_removes_the_forwarded_port_too(cluster):
     cluster.run("reset", reset="kubernetes")
-    for node in SHRUNK:
-        assert {process.program for process in node.processes()} & {"kubelet", "etcd", "kube-apiserver", "haproxy", "keepalived", "agnhost"} == set()
-        assert [path for path in ("/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key", "/var/lib/etcd/member") if node.exists(path)] == []
+    steps.assert_reset(SHRUNK)
     assert forwarded.remains(CP1) == []
-    assert W1.exists(in_use.LEDGER)
-
-
-@pytest.mark.additional
-@needs(RECONFIGURED, ALL)
-def test_upgrade_loses_no_request_and_no_edit(cluster):
-    with edited_and_upgraded(cluster, ALL):
-        run_measured(cluster, "upgrade", drained=True)

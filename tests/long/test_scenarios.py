@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Molecule scenarios that `make test` leaves out. They bring machines of their own."""
+"""The Molecule scenarios. They bring machines of their own."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ SCENARIOS = {
     "endpoints-node_local": "node_local",
     "endpoints-external": "external",
     "haproxy": "haproxy",
+    "keepalived": "keepalived",
     "life": "life",
     "cloud": "cloud",
     "balancer_test": "balancer_test",

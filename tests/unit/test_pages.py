@@ -116,8 +116,8 @@ def test_the_table_of_what_is_tested_agrees_with_the_long_tests():
     def names(cells):
         return set(re.findall(r"`(\w+)`", " ".join(cells)))
 
-    # test_playbooks.py is listed as `make test`.
-    assert names(row[2] for row in rows) == {subject for subject, _outcome in results} - {"playbooks"}
+    # test_lifecycle.py is listed as `make test`.
+    assert names(row[2] for row in rows) == {subject for subject, _outcome in results} - {"lifecycle"}
     assert names(row[2] for row in rows if "**fails**" in row[1]) == {subject for subject, outcome in results if outcome == "failed"}
 
 

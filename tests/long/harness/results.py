@@ -92,7 +92,7 @@ def page(text, results):
     """tested.md with its column "Passed", from the subjects in the column before it."""
 
     def row(found):
-        names = re.findall(r"`(\w+)`", found[2].replace("`make test`", "`playbooks`"))
+        names = re.findall(r"`(\w+)`", found[2].replace("`make test`", "`lifecycle`"))
         own = [one for one in results if one.subject in names]
         return f"{found[1]}{found[2]}| {summary(own) + ' ' if own else ''}|"
 

@@ -254,14 +254,13 @@ def test_a_test_with_fewer_machines_names_them():
 
 
 @pytest.mark.parametrize("playbook", [name for name in PROCEDURES if (ROOT / f"playbooks/{name}.yml").exists()])
-def test_make_test_has_a_step_for_the_playbook(playbook):
-    assert f"\ndef test_{playbook}_" in (ROOT / "tests/long/test_playbooks.py").read_text()
+def test_a_cluster_test_has_a_step_for_the_playbook(playbook):
+    assert any(f"\ndef test_{playbook}_" in (ROOT / "tests/long" / name).read_text() for name in ("test_lifecycle.py", "test_playbooks.py"))
 
 
-def test_every_molecule_scenario_is_in_a_long_test_or_in_make_test():
+def test_every_molecule_scenario_is_in_a_long_test():
     long = " ".join(re.findall(r'^    "[\w-]+": "(.*)",$', (ROOT / "tests/long/test_scenarios.py").read_text(), re.MULTILINE)).split()
-    short = re.findall(r"tests/run_molecule (\w+)", (ROOT / "Makefile").read_text())
-    assert sorted(long + short) == sorted(path.parent.name for path in ROOT.glob("molecule/*/molecule.yml"))
+    assert sorted(long) == sorted(path.parent.name for path in ROOT.glob("molecule/*/molecule.yml"))
 
 
 def test_a_command_in_the_diff_of_a_file_is_no_advice():
