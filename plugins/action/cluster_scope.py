@@ -18,7 +18,6 @@ class ActionModule(ControllerAction):
     OPTIONS = {
         "plan": {"type": "dict"},
         "differences_variable": {"type": "str", "default": "__site_compared"},
-        "defer_workers": {"type": "bool", "default": False},
         "releases": {"type": "list", "elements": "dict", "default": []},
     }
 
@@ -27,5 +26,5 @@ class ActionModule(ControllerAction):
         compared = registered(task_vars, run, arguments["differences_variable"], "differences")
         differences = {host: list(result["differences"]) for host, result in compared.items()}
         print_lines(summary(differences))
-        hosts = scope(arguments["plan"], run, differences, arguments["defer_workers"])
+        hosts = scope(arguments["plan"], run, differences)
         return {"changed": False, "hosts": hosts, "corrections": [*of_hosts(differences), *of_releases(arguments["releases"])]}

@@ -99,8 +99,6 @@ ROOT = Path("/")
 HIDDEN = f"{IN_TEXT}|(?<= login ).+"
 ASK = ["apt-get", "--quiet=2", "--yes", "--print-uris", "--no-install-recommends", "--allow-change-held-packages", "--allow-downgrades", "install"]
 
-NoKey = Refused  # its name in earlier releases
-
 
 class Need(NamedTuple):
     """Whether apt knows packages, and whether it would have to fetch anything to install them."""

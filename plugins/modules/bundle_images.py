@@ -138,11 +138,6 @@ def image_table(ctr: Sequence[str]) -> str:
     return result.stdout
 
 
-def images_there(ctr: Sequence[str]) -> dict[str, str]:
-    """Return the digests of containerd's images; part of the interface of earlier releases."""
-    return parse_list(image_table(ctr))
-
-
 def set_pins(ctr: Sequence[str], names: Sequence[str], pinned: bool) -> None:
     """Pin or unpin images. A label without a value is removed."""
     labels = [label if pinned else f"{label.partition('=')[0]}=" for label in (PINNED, OURS)]

@@ -302,11 +302,6 @@ PODS_TIMEOUT = 120
 PODS_PAGE = 1500
 # Up to this share of the nodes, the pods of each are listed separately.
 FEW = 0.1
-# Kept for importers.
-ROOT = cluster_reading.ROOT
-NODES = cluster_reading.NODES
-etcd_members = cluster_reading.etcd_members
-calico_pools = cluster_reading.calico_pools
 
 
 def _pods_of(kubectl: Kubectl, nodes: Sequence[str]) -> Iterator[KubernetesObject]:
@@ -361,7 +356,7 @@ def main() -> None:
     answer: dict[str, Any] = {"changed": False}
     try:
         # kubectl would take it for the answer of a starting API server, and try again for minutes.
-        if denied := denial(ROOT):
+        if denied := denial(cluster_reading.ROOT):
             raise KubectlError(denied)
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         with ThreadPoolExecutor() as side_by_side:

@@ -26,11 +26,6 @@ options:
     type: str
     default: __site_compared
     version_added: 0.10.0
-  defer_workers:
-    description: Whether the workers of a new cluster are prepared in later plays than the control planes. The collection's playbooks do not set it.
-    type: bool
-    default: false
-    version_added: 0.11.0
   releases:
     description: What M(quorum.kubeadm.helm_releases) returned as C(releases) when it checked them.
     type: list
@@ -52,7 +47,6 @@ hosts:
   description:
     - The hosts of the plays, as C(network), C(nodes), C(endpoint), C(initialise), C(new_primary) and C(finish).
     - The hosts without differences, as C(unchanged).
-    - The workers of a new cluster are C(deferred) to the plays C(building) and C(primary_and_deferred).
   returned: always
   type: dict
   sample: {network: [], nodes: [w1], endpoint: [], finish: [cp1, w1], unchanged: [cp1]}

@@ -117,14 +117,7 @@ shared:
   type: dict
 """
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm_files import (  # pylint: disable=unused-import  # as in earlier releases
-    ROOT,
-    Answer,
-    answer_for,
-    edits_for,
-    look,
-    names,
-)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm_files import answer_for, edits_for
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 

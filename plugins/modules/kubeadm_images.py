@@ -84,8 +84,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 
-PullError = Refused  # its name in earlier releases
-
 
 def ask(runner: Runner, *argv: str) -> str:
     """Return what a command prints; raise Refused with its own words when it fails."""

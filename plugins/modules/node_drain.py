@@ -163,20 +163,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import drain as unpaced
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.balancers import exclude
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-
-# Names of earlier releases.
-DrainError = Refused
-Drain = unpaced.Drain
-PAUSE = unpaced.PAUSE
-SIDE_BY_SIDE = unpaced.SIDE_BY_SIDE
-LAST_QUESTION = unpaced.LAST_QUESTION
-DAEMONS_BEFORE_UNCORDON = unpaced.DAEMONS_BEFORE_UNCORDON
 
 
 def main() -> None:

@@ -18,11 +18,6 @@ description:
   - Requires C(become), to read keys and the sockets of other processes.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
-  ports:
-    description: Has no effect, because the process of every listening port is returned. Accepted for playbooks written for release 0.1.0.
-    type: list
-    elements: int
-    default: []
   containerd_candidate:
     description: Whether to ask the package manager which version of containerd the distribution offers.
     type: bool
@@ -686,8 +681,6 @@ ENDPOINT = "endpoint"
 # Within that, a neighbour on the same segment has answered. Seconds.
 NEIGHBOUR_ANSWER = 0.05
 
-NotEnough = Refused  # its name in earlier releases
-
 
 def process_name(process: Process) -> str:
     """Return a process's name, whole where the kernel keeps its first 15 letters alone."""
@@ -991,7 +984,6 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            "ports": {"type": "list", "elements": "int", "default": []},
             "containerd_candidate": {"type": "bool", "default": False},
             "resolve": {"type": "str"},
             "ask_dns": {"type": "bool", "default": True},
@@ -1016,7 +1008,7 @@ def main() -> None:
     if os.geteuid() != 0:
         module.fail_json(msg="node_info reads keys and the sockets of other processes, which requires root: set `become: true` on the play")
     try:
-        read_node = node(**{name: value for name, value in module.params.items() if name != "ports"})
+        read_node = node(**module.params)
         module.exit_json(changed=False, node=read_node)
     except (CertificateError, Refused, ValueError) as error:
         module.fail_json(msg=str(error))

@@ -96,27 +96,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry, HostsFileError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import (  # pylint: disable=unused-import  # defined here in earlier releases
-    CONTAINER,
-    HOSTS_FILE,
-    MINIMUMS_FILE,
-    MODULES_FILE,
-    NETWORKD_FILE,
-    NETWORKD_SETTINGS,
-    NETWORKD_STATE,
-    NETWORK_MANAGER,
-    SWAP_UNITS,
-    SYSCTL_DIRECTORIES,
-    SYSCTL_FILE,
-    UNIT_DIRECTORIES,
-    UNMANAGED_FILE,
-    Settings,
-    assign,
-    load,
-    must,
-)
-
-SettingError = Refused  # its name in earlier releases
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import Settings
 
 
 def main() -> None:

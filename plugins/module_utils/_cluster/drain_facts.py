@@ -14,12 +14,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import controller, is_ready, leaves, lost_for_ever
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.operators import hears_evictions, is_machine, is_stuck
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import placement as scheduling
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, is_instance_manager, occupies
 
 HOSTNAME = "kubernetes.io/hostname"
-# Kept for importers.
-CORDON, DOWN = scheduling.CORDON, scheduling.DOWN
 # A list of all would grow with the pods times the nodes.
 ENOUGH_DESTINATIONS = 20
 

@@ -46,8 +46,6 @@ CLIENT_ARGUMENTS: dict[str, dict[str, Any]] = {
 }
 CLIENT_REQUIRED_IF = [("state", "present", ("address", "port", "server_name", "ca_certificate", "token"))]
 
-BackgroundError = Refused  # its name in earlier releases
-
 
 def source_of(module: ModuleType) -> str:
     """The source of an imported module, also of one in Ansible's zip."""

@@ -19,8 +19,6 @@ PAUSE = 0.1
 RELOADING = 30.0
 LIVING = "living_api_servers"
 
-ProxyError = Refused  # its name in earlier releases
-
 
 class Server(NamedTuple):
     """A server in one backend of a HAProxy."""

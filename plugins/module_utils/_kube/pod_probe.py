@@ -89,9 +89,6 @@ class Settings(NamedTuple):
     families: Sequence[str] = ()
 
 
-LeftBehind = Refused  # its name in earlier releases
-
-
 def objects(namespace: str, nodes: Sequence[str], image: str) -> List[KubernetesObject]:
     """The namespace with one pod on each node, whatever its taints, and able to run where Pod Security is strict."""
     place = _labelled(Place(namespace, namespace, True))
@@ -172,18 +169,6 @@ def stale(namespaces: Iterable[KubernetesObject], now: datetime) -> List[str]:
     """Namespaces, or ServiceAccounts in other namespaces, that killed probes left."""
     made = [(entry["metadata"]["name"], datetime.strptime(entry["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%SZ")) for entry in namespaces]
     return [name for name, moment in made if name.startswith(PREFIX) and now - moment.replace(tzinfo=timezone.utc) > STALE]
-
-
-def probe(
-    kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dns_domain: str, start: float, settle: float, families: Sequence[str] = ()
-) -> Dict[str, Any]:
-    """`run` in a temporary namespace, as earlier releases had it: only the results, and an exception for any problem."""
-    found = run(kubectl, [Place(namespace, namespace, True)], Settings(nodes, image, dns_domain, start, settle, families))
-    if found["left_behind"]:
-        raise Refused(found["left_behind"])
-    if found["error"]:
-        raise KubectlError(found["error"])
-    return {part: found[part] for part in ("pods", "connections", "dns", "services")}
 
 
 def no_results() -> Dict[str, Any]:

@@ -12,7 +12,6 @@ from time import gmtime, strftime
 from typing import Any, Callable, Iterable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
@@ -41,8 +40,6 @@ OWNERS = ("nodes", "endpoint")
 HOSTS_FILE = "etc/hosts"
 # Copies of the owner's static pods and files, in a directory for each reset.
 REMOVED = "var/lib/quorum.kubeadm/removed-static-pods"
-
-CleaningError = Refused  # its name in earlier releases
 
 
 def _some(names: Iterable[str], most: int = 5) -> str:

@@ -19,7 +19,6 @@ from typing import Callable, NamedTuple, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process as HostProcess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem, wait_until
@@ -98,11 +97,6 @@ def _extra_time(component: str, root: Path) -> int:
 def start_limit(timeout: float, root: Path, components: Sequence[str] = (KUBE_APISERVER,)) -> float:
     """Return a timeout with the extra time that the manifests give these components. 0, for a single look, stays 0."""
     return timeout and timeout + max(_extra_time(component, root) for component in components)
-
-
-def started(pid: int, root: Path = Path("/")) -> float:
-    """Return when a process began; part of the interface of earlier releases."""
-    return HostProcess(pid, root / "proc").started()
 
 
 def processes(component: str, root: Path = Path("/")) -> list[Process]:

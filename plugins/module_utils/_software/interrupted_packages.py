@@ -35,8 +35,6 @@ LONGEST = 900.0
 
 Run = Callable[..., Result]
 
-PackageError = Refused  # its name in earlier releases
-
 
 def is_interrupted(root: Path) -> bool:
     """Tell whether dpkg has not come to its end, by what keeps apt from working (debSystem::CheckUpdates in apt-pkg/deb/debsystem.cc), or apt itself.

@@ -19,9 +19,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 
-# Kept for importers.
-VaultError = RefusedValue
-
 
 def has_identity(loader: Any) -> bool:
     """Whether the run was given a vault password; `loader` is the one of the run."""

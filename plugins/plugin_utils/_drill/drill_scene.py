@@ -11,9 +11,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-# Kept for importers.
-UnknownFault = RefusedValue
-
 
 def rounds_of(faults: Sequence[str], repeats: int, stacked_etcd: bool = True) -> list[tuple[int, str]]:
     """Each fault once, and then all of them again, each round with its number; without faults, all that need no load and evict no pod.

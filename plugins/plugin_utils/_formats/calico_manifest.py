@@ -53,9 +53,6 @@ TESTED: Dict[Tuple[int, int], Tuple[int, int]] = {(3, 30): (31, 35), (3, 31): (3
 # Beyond those, the pairs of a release and a Kubernetes minor that have run together in this project's lab.
 RUN_IN_LAB = (((3, 32), 37),)
 
-# Kept for importers.
-CalicoManifestError = RefusedValue
-
 
 class CalicoSettings(NamedTuple):
     """What is set in the manifest. Empty: what the manifest says, stays."""

@@ -45,8 +45,6 @@ LARGEST_SECRETS, LARGEST_FILE, MOST_KEY_FILES = 128 * MIB, 4 * MIB, 64
 
 Cipher = Callable[[bytes], bytes]
 
-# Kept for importers.
-ArchiveError = RefusedValue
 GZIP = 16 + zlib.MAX_WBITS
 TIME, EtcdMember, describe, taken_at = archive.TIME, archive.EtcdMember, archive.describe, archive.taken_at
 

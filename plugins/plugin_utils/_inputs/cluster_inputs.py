@@ -72,9 +72,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import kube_proxy_faults, kubelet_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import NODE_CONFIGURATION, faults as field_faults
 
-# Kept for importers: every boolean input takes a text.
-SWITCHES = ("measure",)
-
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "

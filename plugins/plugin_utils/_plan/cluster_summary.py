@@ -6,25 +6,12 @@
 from __future__ import annotations
 
 import os
-import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 
 PLAYBOOK = "quorum.kubeadm.verify"
-
-
-def verify_command(typed: str, inventories: Sequence[str], collection: str, here: str, options: Sequence[str] = ()) -> str:
-    """For callers outside the collection: the command that verifies what a run has built.
-
-    typed: the playbook as the user wrote it, a file or the name of one in a collection. inventories: those that the user gave, absolute or not paths at
-    all (`cp1,`). collection: where this collection lies. here: the working directory. options: further words of the command.
-    """
-    is_ours = os.path.isfile(os.path.join(here, typed)) and os.path.realpath(os.path.join(here, typed)).startswith(os.path.join(collection, ""))
-    playbook = os.path.relpath(os.path.join(collection, "playbooks", "verify.yml"), here) if is_ours else PLAYBOOK
-    near = [path if not os.path.isabs(path) else min(path, os.path.relpath(path, here), key=len) for path in inventories]
-    return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path)), *options])
 
 
 def protection_lines(plan: Mapping[str, Any], in_full: bool) -> list[str]:

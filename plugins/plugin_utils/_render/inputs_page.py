@@ -35,14 +35,10 @@ SECTIONS = {
     "ignore_preflight_errors": "Runs",
     "node_address": "Inputs of single hosts",
 }
-# Links to the headings of earlier releases keep working.
-FORMER_ANCHORS = {"etcd_topology": "etcd-and-snapshots"}
 
 
 def _table(kind: type) -> Iterator[str]:
     for definition in fields(kind):
-        if definition.name in FORMER_ANCHORS:
-            yield from ("", f'<a id="{FORMER_ANCHORS[definition.name]}"></a>')
         if definition.name in SECTIONS:
             yield from ("", f"## {SECTIONS[definition.name]}", "", "| Variable | Type | Default | Meaning |", "|---|---|---|---|")
         default = definition.metadata["default"]

@@ -40,8 +40,6 @@ def _only(what: str) -> LazyList[str]:
 FLAGS = LazyList(lambda: sorted(_uses()))
 # What only one of them takes.
 OF_API_SERVER, OF_CONTROLLER_MANAGER, OF_KUBELET, OF_ETCD = map(_only, ("kube-apiserver", "kube-controller-manager", "kubelet", "etcd"))
-# What several take, or the scheduler.
-OF_SEVERAL = LazyList(lambda: sorted(set(FLAGS).difference(OF_API_SERVER, OF_CONTROLLER_MANAGER, OF_KUBELET, OF_ETCD)))
 # Those whose values are no texts.
 SWITCHES, NUMBERS, DURATIONS = map(_only, ("bool", "int", "duration"))
 ADMISSION_PLUGINS = tables.in_any_minor(lambda release: release["admission_plugins"])

@@ -11,23 +11,8 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import minors, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import slips
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.tables import LazyDict, LazyList
-
-
-def _by_first_minor(*locks: bool | None, after: int = 0) -> dict[int, list[str]]:
-    """The newest minor's gates, by the first minor in which they are locked to one of these values; None is not locked."""
-    first = tables.first_minors(lambda release: (name for name, lock in release["gates"].items() if lock in locks))
-    return {minor: [name for name in GATES if first.get(name) == minor] for minor in minors.MINORS if minor > after}
-
 
 NEWEST = minors.NEWEST
-OF_KUBEADM = LazyList(lambda: tables.of(NEWEST)["kubeadm_gates"])
-GATES = LazyList(lambda: tables.of(NEWEST)["gates"])
-# By the minor version that has them first, without those of the oldest.
-SINCE = LazyDict(lambda: _by_first_minor(None, True, False, after=minors.OLDEST))
-# By the minor version from which they are always on, or always off.
-ALWAYS_ON = LazyDict(lambda: _by_first_minor(True))
-ALWAYS_OFF = LazyDict(lambda: _by_first_minor(False))
 
 
 def of_flags(flags: Mapping[str, str] | Iterable[Mapping[str, str]] | None) -> dict[str, bool]:

@@ -77,8 +77,6 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
 }
 DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(ClusterInputs)}
 HOST_DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(HostInputs)}
-# Kept for importers.
-CHOICES = {name: definition.metadata["choices"] for name, definition in DEFINITIONS.items()}
 
 
 def _is_set(situation: Situation, name: str) -> bool:

@@ -25,11 +25,6 @@ SYSTEMS = "Debian 12 or 13, Ubuntu 22.04, 24.04 or 26.04, or EL 9 or 10"
 ARCHITECTURES = ("x86_64", "aarch64", "ppc64le", "s390x")
 
 
-def check_groups(*_situation: Situation, **_named: Situation) -> Iterator[Problem]:
-    """Kept for importers: a host may be in any of the groups."""
-    return iter(())
-
-
 def _unreached(situation: Situation, hosts: list[str]) -> Iterator[Problem]:
     said = situation.request.silent
     silent = [situation.hosts[host] for host in hosts]

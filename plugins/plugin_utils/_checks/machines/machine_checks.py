@@ -26,7 +26,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -44,8 +43,6 @@ WORKER_MEMORY_MB = 900
 KEPT_FREE = {"/var/lib/containerd": ("imagefs.available", "15%"), "/var/lib/kubelet": ("nodefs.available", "10%")}
 # Seconds. etcd warns from one on.
 NOTABLY_APART = 2
-# What Calico writes; containerd takes the first by name.
-CALICO_CONFIGURATION = POD_NETWORKS["calico"].configuration
 
 
 class Finding(NamedTuple):
@@ -254,10 +251,6 @@ def check_own_names(situation: Situation) -> Iterator[Problem]:
     owners = [host.host for host in situation.nodes if host.found and host.name != name and name in host.found["condition"]["names"]]
     if owners and not situation.endpoint_is_owners:
         yield Problem("cluster_endpoint_name", f"{name} is a host name of {listed(owners)}", "write a name that no host has")
-
-
-# Kept for importers.
-check_unused_address = virtual_ips.check_unused_address
 
 
 def check_routes(situation: Situation) -> Iterator[Problem]:

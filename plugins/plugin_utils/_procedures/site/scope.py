@@ -23,11 +23,6 @@ class Scope(TypedDict):
     new_primary: list[str]
     finish: list[str]
     unchanged: list[str]
-    deferred: list[str]
-    """The workers of a new cluster. They are prepared while the endpoint and the first control plane start."""
-    primary_and_deferred: list[str]
-    building: list[str]
-    """All hosts, if workers are deferred."""
 
 
 def not_compared(plan: Mapping[str, Any], run: Sequence[str]) -> list[str]:
@@ -35,7 +30,7 @@ def not_compared(plan: Mapping[str, Any], run: Sequence[str]) -> list[str]:
     return list(run) if plan["initialise"] or plan["restore"] or plan["etcd"]["joining"] else [*plan["joining"], *plan["registering"]]
 
 
-def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]], defer_workers: bool = False) -> Scope:
+def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]]) -> Scope:
     """`differences` has the hosts that were compared."""
     working = {host for host in run if differences.get(host, True)}
     testing = {*plan["vrrp_tests"], *(host for host, ways in plan["ways"].items() if TESTS & set(ways))}
@@ -45,22 +40,17 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
 
     machines = among(set(run), plan["nodes"], plan["etcd_hosts"])
     control_planes = {host for host, node in plan["nodes"].items() if node["control_plane"]}
-    # A restore stops the old control planes, and so must know first that every host is prepared.
-    deferred = list(plan["joining_workers"]) if defer_workers and plan["initialise"] and plan["restore"] is None else []
     # Without proxies the play costs nothing, and may have a notice.
     endpoint = among(working if plan["proxies"] else {*working, plan["primary"]}, plan["unnamed"], plan["proxies"], plan["reporters"], [plan["primary"]])
     return Scope(
         network=among(working | testing, plan["ways"], plan["package_managers"], plan["vrrp_tests"]),
-        nodes=among(working - set(deferred), machines),
-        endpoint=[] if deferred else endpoint,
+        nodes=among(working, machines),
+        endpoint=endpoint,
         initialise=among({*control_planes, *plan["etcd_hosts"]} if plan["restore"] or plan["etcd"]["joining"] else {plan["primary"]}, machines),
         new_primary=[plan["primary"]] if plan["initialise"] else [],
         # The last play also has the tasks for the whole cluster, so it needs a host.
         finish=among(working | control_planes | set(plan["marked"]), machines) or machines[:1],
         unchanged=[host for host in run if host not in working],
-        deferred=deferred,
-        primary_and_deferred=[plan["primary"], *deferred] if deferred else [],
-        building=among(working, plan["proxies"], run) if deferred else [],
     )
 
 

@@ -16,9 +16,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_background, drill_guard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_guard import Guard, processes
 
 pytestmark = pytest.mark.needs("linux")
@@ -100,14 +101,14 @@ def test_it_is_not_taken_for_what_a_run_has_left_at_work(guard: Background, tmp_
 def test_two_at_a_time_are_refused(guard: Background, tmp_path: Path) -> None:
     guard.start(drill_guard, job(tmp_path), 60)
     guard.wait_started(120, lambda found: "broken" in names(found))
-    with pytest.raises(BackgroundError, match="still running on this host"):
+    with pytest.raises(Refused, match="still running on this host"):
         guard.start(drill_guard, job(tmp_path), 60)
 
 
 def test_what_does_not_come_so_far_is_an_error(guard: Background, tmp_path: Path) -> None:
     guard.start(drill_guard, job(tmp_path), 60)
     guard.wait_started(120, lambda found: "broken" in names(found))
-    with pytest.raises(BackgroundError, match="is not ready after"):
+    with pytest.raises(Refused, match="is not ready after"):
         guard.wait_started(0.2, lambda found: "mended" in names(found))
 
 

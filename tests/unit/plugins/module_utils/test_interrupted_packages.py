@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import JOURNAL, LOCK, PackageError, complete, is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import JOURNAL, LOCK, complete, is_interrupted
 
 HOLD = "import fcntl, sys; lock = open(sys.argv[1], 'a'); fcntl.lockf(lock, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"
 
@@ -74,7 +75,7 @@ def test_what_was_killed_is_completed_and_files_that_are_there_stay(tmp_path: Pa
 
 def test_what_cannot_be_completed_is_said(tmp_path: Path) -> None:
     dpkg = Dpkg(machine(tmp_path, "0003"), Result(1, "", ""), Result(100, "", "E: Sub-process\nreturned an error"))
-    with pytest.raises(PackageError, match="cannot be completed: E: Sub-process returned an error. See `dpkg --audit`"):
+    with pytest.raises(Refused, match="cannot be completed: E: Sub-process returned an error. See `dpkg --audit`"):
         complete(1, dpkg, tmp_path)
 
 
@@ -85,7 +86,7 @@ def test_a_package_manager_at_work_is_waited_for(tmp_path: Path, monkeypatch: py
     dpkg = Dpkg(tmp_path)
     with subprocess.Popen([sys.executable, "-c", HOLD, str(tmp_path / LOCK)], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
         assert other.stdin and other.stdout and other.stdout.readline()
-        with pytest.raises(PackageError, match=f"still running after 0 seconds: /{LOCK} is held by process {other.pid} "):
+        with pytest.raises(Refused, match=f"still running after 0 seconds: /{LOCK} is held by process {other.pid} "):
             complete(0, dpkg, tmp_path)
 
         def ends(_seconds: Any) -> None:

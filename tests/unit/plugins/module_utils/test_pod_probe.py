@@ -14,15 +14,16 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import probe_namespace
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import (
-    LeftBehind,
+    Place,
     Pod,
+    Settings,
     Target,
     objects,
     pairs,
-    probe,
     read_pods,
+    run,
     said,
     stale,
     try_all,
@@ -155,7 +156,8 @@ class Answers:
         return self.connect(call[-1]) if call[0] == "exec" else self.verb.get(call[0], OK)
 
     def probe(self) -> dict[str, Any]:
-        return probe(Kubectl("/admin.conf", Deadline(30), self.run), "quorum-verify-1", ["w1", "w2"], IMAGE, "cluster.local", 5, 0)
+        place = Place("quorum-verify-1", "quorum-verify-1", True)
+        return run(Kubectl("/admin.conf", Deadline(30), self.run), [place], Settings(["w1", "w2"], IMAGE, "cluster.local", 5, 0))
 
     def verbs(self) -> list[str]:
         return [" ".join(call[:3]) for call in self.calls if call[0] in ("apply", "delete")]
@@ -163,7 +165,8 @@ class Answers:
 
 def test_a_network_that_works() -> None:
     answers = Answers()
-    assert answers.probe() == {
+    found = answers.probe()
+    assert {part: found[part] for part in ("pods", "connections", "dns", "services", "left_behind", "error")} == {
         "pods": [
             {"node": "w1", "name": "probe-0", "addresses": ["10.244.1.2"], "error": "", "address": "10.244.1.2"},
             {"node": "w2", "name": "probe-1", "addresses": ["10.244.2.2"], "error": "", "address": "10.244.2.2"},
@@ -174,6 +177,8 @@ def test_a_network_that_works() -> None:
         ],
         "dns": [{"node": "w1", "ok": True, "error": ""}, {"node": "w2", "ok": True, "error": ""}],
         "services": [],
+        "left_behind": "",
+        "error": "",
     }
     assert answers.verbs() == [*["apply --server-side --force-conflicts"] * 3, "delete namespace quorum-verify-1"]
     asked = sorted(call[-1] for call in answers.calls if call[0] == "exec")
@@ -188,14 +193,13 @@ def test_a_connection_that_is_lost_is_a_result() -> None:
 
 def test_the_namespace_goes_also_when_the_pods_are_refused() -> None:
     answers = Answers(create=Result(1, "", 'Error from server (Forbidden): pods "probe-0" is forbidden'))
-    with pytest.raises(KubectlError, match="forbidden"):
-        answers.probe()
+    assert "forbidden" in answers.probe()["error"]
     assert answers.verbs()[-1] == "delete namespace quorum-verify-1"
 
 
 def test_a_namespace_that_stays_is_named() -> None:
-    with pytest.raises(LeftBehind, match="The namespace quorum-verify-1 could not be removed: timed out.*kubectl delete namespace quorum-verify-1"):
-        Answers(delete=Result(1, "", "timed out waiting for the condition")).probe()
+    left = Answers(delete=Result(1, "", "timed out waiting for the condition")).probe()["left_behind"]
+    assert "timed out" in left and "kubectl delete namespace quorum-verify-1" in left
 
 
 def test_what_a_killed_probe_left_goes_first() -> None:

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, Server, divert, drain, put_back, servers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import Server, divert, drain, put_back, servers
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "proxy"
 # cp2 drained, as HAProxy 2.6 of the lab says it.
@@ -95,18 +96,18 @@ def test_a_server_is_back_when_haproxy_finds_it_well() -> None:
 
 def test_one_that_stays_down_is_told() -> None:
     haproxy = HAProxy(down_for=99)
-    with pytest.raises(ProxyError, match="after 5 s HAProxy does not find cp2 healthy: DOWN in api_servers, DOWN in usable_api_servers"):
+    with pytest.raises(Refused, match="after 5 s HAProxy does not find cp2 healthy: DOWN in api_servers, DOWN in usable_api_servers"):
         put_back(haproxy, "cp2", 5, haproxy.sleep, haproxy.clock)
 
 
 def test_a_haproxy_that_does_not_obey_or_answer() -> None:
-    with pytest.raises(ProxyError, match="`set server api_servers/cp2 state drain`: Permission denied"):
+    with pytest.raises(Refused, match="`set server api_servers/cp2 state drain`: Permission denied"):
         drain(lambda command: DRAINED if command.startswith("show") else "Permission denied\n", "cp2", 0)
 
     def gone(_command: str) -> str:
         raise ConnectionRefusedError("refused")
 
-    with pytest.raises(ProxyError, match="HAProxy does not report the state of cp2: refused"):
+    with pytest.raises(Refused, match="HAProxy does not report the state of cp2: refused"):
         drain(gone, "cp2", 0)
 
 

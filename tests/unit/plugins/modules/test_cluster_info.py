@@ -13,6 +13,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster, parse_cluster
@@ -145,4 +146,4 @@ def test_a_large_cluster_has_the_whole_timeout_for_each_page() -> None:
 
 def test_an_api_server_that_is_away_does_not_mean_that_calico_has_no_pools() -> None:
     with pytest.raises(KubectlError, match="refused"):
-        cluster_info.calico_pools(Kubectl("admin.conf", Deadline(0), lambda *_arguments: Result(1, "", "connect: connection refused")))
+        cluster_reading.calico_pools(Kubectl("admin.conf", Deadline(0), lambda *_arguments: Result(1, "", "connect: connection refused")))

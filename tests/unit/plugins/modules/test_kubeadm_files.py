@@ -12,8 +12,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
-from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_files
 
 from ...machines import lay_out
 

@@ -15,8 +15,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.modules.node_drain import Drain, DrainError
 
 from ...machines import objects
 
@@ -135,14 +136,14 @@ def test_what_comes_back_in_spite_of_the_cordon_stays() -> None:
 def test_a_budget_that_blocks_is_named_and_nothing_is_forced() -> None:
     world = World(allows=0)
     names = ", ".join(f"shop/{pod['metadata']['name']}" for pod in world.pods if pod["metadata"]["name"].startswith("web-"))
-    with pytest.raises(DrainError, match=f"w3 is not drained after 30 s. {names}: kept by PodDisruptionBudget shop/web .has 2 healthy pods, wants 2.. Nothing"):
+    with pytest.raises(Refused, match=f"w3 is not drained after 30 s. {names}: kept by PodDisruptionBudget shop/web .has 2 healthy pods, wants 2.. Nothing"):
         world.drain().enter(True, False)
     assert world.evicted == [] and 30 <= world.now < 32
 
 
 def test_a_bare_pod_is_refused_before_anything_is_done() -> None:
     world = World(pods=lambda name: name == "bare" or name.startswith("web-"))
-    with pytest.raises(DrainError, match="no controller would recreate shop/bare, so nothing is evicted"):
+    with pytest.raises(Refused, match="no controller would recreate shop/bare, so nothing is evicted"):
         world.drain().enter(True, False)
     assert world.patches == [] and world.evicted == []
 
@@ -150,7 +151,7 @@ def test_a_bare_pod_is_refused_before_anything_is_done() -> None:
 def after_a_killed_run(allows: int) -> World:
     """Return a node that a run has begun to drain, while a budget let so many pods go, and the next run has drained."""
     world = World(allows=allows)
-    with pytest.raises(DrainError):
+    with pytest.raises(Refused):
         world.drain("killed").enter(True, False)
     world.budgets[0]["status"]["disruptionsAllowed"] = 2
     world.drain("next").enter(True, False)
@@ -211,7 +212,7 @@ def test_a_node_that_leaves_is_gone_when_its_pods_run_elsewhere() -> None:
     assert not world.drain().moved(False)["changed"] and world.now == 0.5
     assert world.node["spec"]["unschedulable"] and world.ours == before
     world.web("status")["readyReplicas"] = 1
-    with pytest.raises(DrainError, match="after 30 s not all pods evicted from w3 are running elsewhere: Deployment shop/web has 1 ready pods, and had 2"):
+    with pytest.raises(Refused, match="after 30 s not all pods evicted from w3 are running elsewhere: Deployment shop/web has 1 ready pods, and had 2"):
         world.drain().moved(False)
     assert not world.drain().moved(True)["changed"]
 
@@ -220,7 +221,7 @@ def test_what_does_not_run_again_is_named_and_the_mark_stays_for_the_next_run() 
     world = World(allows=2)
     world.drain().enter(True, False)
     expected = "w3 is uncordoned, but after 30 s not all evicted pods are running again: Deployment shop/web has 0 ready pods, and had 2"
-    with pytest.raises(DrainError, match=expected):
+    with pytest.raises(Refused, match=expected):
         world.drain().leave(False)
     assert set(world.ours) == {"maintenance", "evicted", "daemon-sets"} and world.node["spec"] == {}
 
@@ -232,7 +233,7 @@ def test_an_older_run_evicts_nothing_more_once_another_one_works_on_the_node() -
         world.annotations["quorum.kubeadm/maintenance"] = "another"
 
     world.on_sleep = [lambda: None, another]
-    with pytest.raises(DrainError, match="another run has taken it over"):
+    with pytest.raises(Refused, match="another run has taken it over"):
         world.drain().enter(True, False)
     assert world.now == 0.5
 
@@ -250,7 +251,7 @@ def test_a_node_that_is_not_ready_confirms_nothing(status: str, waits: bool) -> 
     world.node["status"]["conditions"] = [{"type": "Ready", "status": status}]
     world.pods = ToldToEnd(world.pods)
     if waits:
-        with pytest.raises(DrainError, match="was told to end and has not ended"):
+        with pytest.raises(Refused, match="was told to end and has not ended"):
             world.drain().enter(True, False)
     else:
         assert len(world.drain().enter(True, False)["evicted"]) == 2 and world.now == 0.25
@@ -331,7 +332,7 @@ def test_a_daemon_pod_that_is_not_ready_again_stops_this_run_and_the_next(draine
     for run in ("this", "next"):
         world.drain(run).enter(drained, False)
         set_ready(world.pods[1], "False")
-        with pytest.raises(DrainError, match=r"w3 is not cordoned, .* again: kube-system/podnet-jzgk8\. .*node w3 quorum.kubeadm/daemon-sets-`"):
+        with pytest.raises(Refused, match=r"w3 is not cordoned, .* again: kube-system/podnet-jzgk8\. .*node w3 quorum.kubeadm/daemon-sets-`"):
             world.drain(run).leave(False, BOOTED)
     # As advised.
     del world.annotations["quorum.kubeadm/daemon-sets"]
@@ -344,7 +345,7 @@ def test_a_terminating_daemon_pod_is_not_ready():
     world = with_daemon_pods()
     world.drain().enter(True, False)
     world.pods[0]["metadata"]["deletionTimestamp"] = "2026-12-28T00:21:00Z"
-    with pytest.raises(DrainError, match="`kubectl describe pod -n kube-system kube-proxy-6qqxx`"):
+    with pytest.raises(Refused, match="`kubectl describe pod -n kube-system kube-proxy-6qqxx`"):
         world.drain().leave(False, BOOTED)
 
 
@@ -363,7 +364,7 @@ def guarded(world, **guard):
 
 def test_a_pod_that_the_guard_holds_is_not_evicted():
     world = World(allows=2)
-    with pytest.raises(DrainError, match="shop/web-.*: serves a webhook"):
+    with pytest.raises(Refused, match="shop/web-.*: serves a webhook"):
         guarded(world, check=set, divide=lambda pods: (pods[1:], {pods[0]: "serves a webhook"})).enter(True, False)
     assert len(world.evicted) == 1
 
@@ -377,14 +378,14 @@ def test_pods_that_are_given_up_are_not_waited_for():
 def test_the_finalizer_of_a_pod_that_stays_is_named():
     world = World(allows=2)
     world.pods[-1]["metadata"].update(deletionTimestamp="2026-12-01T00:00:00Z", finalizers=["example.org/hold"])
-    with pytest.raises(DrainError, match="is terminating, and has the finalizers example.org/hold"):
+    with pytest.raises(Refused, match="is terminating, and has the finalizers example.org/hold"):
         world.drain().enter(True, False)
 
 
 def test_the_cordon_of_an_interrupted_drain_is_lifted_for_a_webhook_that_needs_the_node():
     def check():
         if world.node["spec"].get("unschedulable"):
-            raise DrainError("failed calling webhook")
+            raise Refused("failed calling webhook")
         return set()
 
     world = World(allows=2)

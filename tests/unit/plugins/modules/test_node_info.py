@@ -18,6 +18,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
@@ -426,7 +427,7 @@ def test_files_that_are_missing(node: Node, monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def test_ip_that_is_missing_is_named(node: Node) -> None:
-    with pytest.raises(node_info.NotEnough, match="Install iproute2"):
+    with pytest.raises(Refused, match="Install iproute2"):
         node_info.node(False, answering(ip=Result(127, "", "ip: command not found")), a_machine(node("clean")))
 
 

@@ -15,13 +15,14 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import settings_change
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_cleaning, node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.modules import node_reset, node_settings
+from ansible_collections.quorum.kubeadm.plugins.modules import node_reset
 
 from ...company import OWN
 from ...machines import lay_out
@@ -329,7 +330,7 @@ def test_main(run_module: Callable[..., dict[str, Any]], host: Host, monkeypatch
 
 def written() -> set[str]:
     """The files that roles write, by the lists in their variables and by the constants of the module of role node."""
-    paths = {node_settings.MODULES_FILE, node_settings.SYSCTL_FILE, node_settings.UNMANAGED_FILE}
+    paths = {settings_change.MODULES_FILE, settings_change.SYSCTL_FILE, settings_change.UNMANAGED_FILE}
     variables = {}
     for role in ("haproxy", "keepalived", "kubernetes", "containerd"):
         variables.update(yaml.safe_load((ROLES / role / "vars/main.yml").read_text(encoding="utf-8")))

@@ -11,12 +11,13 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import settings_change as node_settings
-from ansible_collections.quorum.kubeadm.plugins.modules.node_settings import SettingError, Settings
+from ansible_collections.quorum.kubeadm.plugins.modules.node_settings import Settings
 
 FSTAB = "UUID=0d1e / ext4 defaults 0 1\n/swap.img none swap sw 0 0\n"
 SWAPS = "Filename Type Size Used Priority\n/swap.img file 2097148 0 -2\n"
@@ -157,20 +158,20 @@ def test_no_network_manager(host: Host) -> None:
 
 def test_refused_module(host: Host) -> None:
     host.failing["modprobe"] = "modprobe: FATAL: Module br_netfilter not found"
-    with pytest.raises(SettingError, match="Kernel module br_netfilter cannot be loaded: modprobe: FATAL.*leave it out"):
+    with pytest.raises(Refused, match="Kernel module br_netfilter cannot be loaded: modprobe: FATAL.*leave it out"):
         settle()
     assert not os.listdir(host.path("/etc/modules-load.d"))
 
 
 @pytest.mark.usefixtures("host")
 def test_parameter_that_the_kernel_does_not_have() -> None:
-    with pytest.raises(SettingError, match="The kernel has no parameter net.bridge.bridge-nf-call-iptables"):
+    with pytest.raises(Refused, match="The kernel has no parameter net.bridge.bridge-nf-call-iptables"):
         settle(modules=["overlay"])
 
 
 def test_swap_that_does_not_go(host: Host) -> None:
     host.failing["swapoff"] = "swapoff: /swap.img: swapoff failed: Cannot allocate memory"
-    with pytest.raises(SettingError, match="`swapoff -a` failed: swapoff: /swap.img"):
+    with pytest.raises(Refused, match="`swapoff -a` failed: swapoff: /swap.img"):
         settle()
 
 

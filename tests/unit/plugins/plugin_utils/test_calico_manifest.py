@@ -15,10 +15,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import workloads
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
     ENCAPSULATIONS,
     MTU,
-    CalicoManifestError,
     CalicoSettings,
     calico_version,
     edit_calico,
@@ -133,7 +133,7 @@ def test_probes_without_bird(documents: Documents, command: list[str]) -> None:
 
 def test_a_probe_that_asks_for_bird_in_a_new_way_is_named(documents: Documents) -> None:
     node(documents)["livenessProbe"]["exec"]["command"] = ["calico", "health", "--check=felix,bird"]
-    with pytest.raises(CalicoManifestError, match=r"DaemonSet kube-system/calico-node: .*livenessProbe.exec.command checks BIRD in a way that is not known"):
+    with pytest.raises(RefusedValue, match=r"DaemonSet kube-system/calico-node: .*livenessProbe.exec.command checks BIRD in a way that is not known"):
         edit_calico(documents, CalicoSettings())
     edit_calico(documents, CalicoSettings(encapsulation="ipip"))
 
@@ -277,7 +277,7 @@ def foreign_images(documents: Documents) -> None:
 )
 def test_what_is_missing_is_named(documents: Documents, cut: Callable[[Documents], object], message: str) -> None:
     cut(documents)
-    with pytest.raises(CalicoManifestError) as error:
+    with pytest.raises(RefusedValue) as error:
         edit_calico(documents, CalicoSettings(["10.244.0.0/16", "fd00::/56"], image_registry="registry.example.org/calico"))
     assert str(error.value).startswith(message)
 
@@ -295,7 +295,7 @@ def test_what_is_missing_is_named(documents: Documents, cut: Callable[[Documents
     ],
 )
 def test_settings_that_cannot_be(documents: Documents, settings: CalicoSettings, message: str) -> None:
-    with pytest.raises(CalicoManifestError) as error:
+    with pytest.raises(RefusedValue) as error:
         edit_calico(documents, settings)
     assert str(error.value).startswith(message)
 
@@ -340,7 +340,7 @@ def test_the_manifest_tells_its_version(documents: Documents, image: str, versio
 def test_upstreams_other_manifests_are_refused(documents: Documents, variable: dict[str, Any], why: str) -> None:
     """calico-etcd.yaml and calico-bpf.yaml have the shape of calico.yaml."""
     node(documents)["env"].append(variable)
-    with pytest.raises(CalicoManifestError, match=rf"This manifest sets {variable['name']}: it wants {why}"):
+    with pytest.raises(RefusedValue, match=rf"This manifest sets {variable['name']}: it wants {why}"):
         edit_calico(documents, CalicoSettings())
     node(documents)["env"][-1] = {"name": "FELIX_BPFENABLED", "value": "false"}
     edit_calico(documents, CalicoSettings())

@@ -5,12 +5,9 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
-import pytest
-
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
 
 COMMAND = "ansible-playbook quorum.kubeadm.verify -i inventory"
 
@@ -82,39 +79,6 @@ def test_where_no_host_had_to_join_it_is_one_line() -> None:
 def test_a_check_claims_nothing() -> None:
     (line,) = summary(BUILT, True, COMMAND)
     assert line.startswith("Checked: nothing was changed.")
-
-
-@pytest.fixture(name="collection")
-def fixture_collection(tmp_path: Path) -> Path:
-    collection = tmp_path.resolve() / "kubeadm"
-    (collection / "playbooks").mkdir(parents=True)
-    for path in ("site.yml", "playbooks/site.yml"):
-        (collection / path).touch()
-    (collection.parent / "mine.yml").touch()
-    return collection
-
-
-@pytest.mark.parametrize(
-    ("typed", "here", "playbook"),
-    [
-        ("site.yml", "kubeadm", "playbooks/verify.yml"),
-        ("playbooks/site.yml", "kubeadm", "playbooks/verify.yml"),
-        ("kubeadm/site.yml", ".", "kubeadm/playbooks/verify.yml"),
-        ("quorum.kubeadm.site", ".", "quorum.kubeadm.verify"),
-        ("quorum.kubeadm.site", "kubeadm", "quorum.kubeadm.verify"),
-        ("mine.yml", ".", "quorum.kubeadm.verify"),
-        ("", ".", "quorum.kubeadm.verify"),
-    ],
-)
-def test_the_verification_is_started_like_the_run(collection: Path, typed: str, here: str, playbook: str) -> None:
-    directory = str((collection.parent / here).resolve())
-    assert verify_command(typed, [], str(collection), directory) == f"ansible-playbook {playbook}"
-
-
-def test_inventories_are_named_as_short_as_can_be(collection: Path) -> None:
-    here = str(collection)
-    given = [f"{here}/inventories/my own", "/etc/ours", "cp1,"]
-    assert verify_command("site.yml", given, here, here) == "ansible-playbook playbooks/verify.yml -i 'inventories/my own' -i /etc/ours -i cp1,"
 
 
 def test_a_procedure_has_its_own_last_words() -> None:

@@ -13,7 +13,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, command_recipe, own_means
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import leader_of, look_at_etcd, member_problems, node_problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import UnknownFault, proxy_problems, rounds_of, set_scene
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import proxy_problems, rounds_of, set_scene
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
 
@@ -230,7 +231,7 @@ def test_rounds() -> None:
     overload = ["api_server_slow", "api_servers_overloaded", "etcd_disk_slow", "control_plane_starved"]
     machines = ["leader_powered_off", "worker_powered_off", "worker_frozen", "worker_cut_off", "worker_shut_down"]
     assert [fault for _repeat, fault in rounds_of([], 1)] + overload + machines == list(FAULTS)
-    with pytest.raises(UnknownFault, match="drill_faults: there is no fault holder_frozen; there are haproxy_killed, "):
+    with pytest.raises(RefusedValue, match="drill_faults: there is no fault holder_frozen; there are haproxy_killed, "):
         rounds_of(["holder_frozen"], 1)
 
 

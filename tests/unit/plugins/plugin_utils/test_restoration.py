@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.edited_containerd import left_alone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -23,7 +24,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, lacking_keys, place, revision_bump
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps, worker
 
@@ -326,9 +326,9 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
     assert plan["primary"] == "cp2" and steps(plan)["cp1"] == "join"
     assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": CLOCK}
     there["problem"] = "it is cut off"
-    with pytest.raises(ArchiveError, match="cp2: it is cut off"):
+    with pytest.raises(RefusedValue, match="cp2: it is cut off"):
         from_host("cp2", there)
-    with pytest.raises(ArchiveError, match="cp9 is not a control plane of this run"):
+    with pytest.raises(RefusedValue, match="cp9 is not a control plane of this run"):
         from_host("cp9", None)
 
 

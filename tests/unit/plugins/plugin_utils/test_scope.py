@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared, scope, summary
 
 from ...task_files import ROOT, included, plays_of, read, tasks
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, WORKERS, living, plan
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, plan
 
 UNCHANGED = {host: [] for host in SIX}
 
@@ -22,18 +22,10 @@ def test_hosts_that_were_not_compared_need_work():
     assert found["unchanged"] == []
 
 
-def test_the_workers_of_a_new_cluster_are_prepared_beside_the_endpoint_and_the_primary():
-    found = scope(plan(proxies=("lb1", "lb2")), [*SIX, "lb1", "lb2"], {}, defer_workers=True)
-    assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(CONTROL_PLANES), [], list(WORKERS))
-    assert (found["building"], found["primary_and_deferred"]) == (["lb1", "lb2", *SIX], ["cp1", *WORKERS])
+def test_a_new_cluster_needs_every_host():
+    found = scope(plan(), SIX, {})
+    assert (found["nodes"], found["endpoint"]) == (list(SIX), list(SIX))
     assert (found["new_primary"], scope(plan(found=living(), cluster=CLUSTER), SIX, {})["new_primary"]) == (["cp1"], [])
-
-
-def test_nothing_is_deferred_in_a_restore_in_a_running_cluster_or_without_workers():
-    for made, run in (({**plan(), "restore": {}}, SIX), (plan(found=living("w3"), cluster=CLUSTER), SIX), (plan(run=CONTROL_PLANES), CONTROL_PLANES)):
-        found = scope(made, run, {}, defer_workers=True)
-        assert found["nodes"] == list(run) and set(CONTROL_PLANES) <= set(found["endpoint"])
-        assert found["deferred"] == found["building"] == found["primary_and_deferred"] == []
 
 
 def test_a_restore_and_new_etcd_members_need_every_host():
@@ -83,8 +75,3 @@ def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     others = [task for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
     # The plan names the hosts that test, whether or not they differ.
     assert [task["name"] for task in others if not re.search("network_test|balancer_test", str(task))] == []
-
-
-def test_workers_are_deferred_only_on_request():
-    found = scope(plan(), SIX, {})
-    assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(SIX), list(SIX), [])

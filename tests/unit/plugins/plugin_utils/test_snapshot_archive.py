@@ -21,9 +21,9 @@ from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import (
     Archive,
-    ArchiveError,
     Contents,
     Description,
     archive_name,
@@ -96,7 +96,7 @@ def test_nothing_in_it_can_be_read_without_the_password(sealed: Path) -> None:
             file = tar.extractfile(member)
             assert file is not None and not file.read().startswith(b"\x1f\x8b"), member.name
     for password, words in (("wrong", "no vault password of this run is the one"), (None, "has no vault password: add --ask-vault-pass")):
-        with pytest.raises(ArchiveError, match=words):
+        with pytest.raises(RefusedValue, match=words):
             Archive(sealed, cipher(password))
 
 
@@ -115,7 +115,7 @@ def test_a_flipped_bit_is_noticed_wherever_it_is(sealed: Path, plain: Path) -> N
             damaged = bytearray(whole)
             damaged[place + 9] ^= 1
             path.write_bytes(damaged)
-            with pytest.raises(ArchiveError, match="damaged|not a complete archive|cannot be decrypted"):
+            with pytest.raises(RefusedValue, match="damaged|not a complete archive|cannot be decrypted"):
                 Archive(path, cipher("right")).verify()
                 pytest.fail(f"nobody noticed it in {name}")
 
@@ -136,7 +136,7 @@ def test_who_mends_the_sums_does_not_mend_the_seal(sealed: Path, tmp_path: Path)
             path = tmp_path / "member"
             path.write_bytes(content)
             tar.add(path, name)
-    with pytest.raises(ArchiveError, match="part 0 of the database is not the one that was written"):
+    with pytest.raises(RefusedValue, match="part 0 of the database is not the one that was written"):
         Archive(tmp_path / "forged.tar", cipher("right")).verify()
 
 
@@ -145,17 +145,17 @@ def test_one_that_is_cut_short_is_none(sealed: Path, share: float) -> None:
     with tarfile.open(sealed) as tar:
         last = tar.getmembers()[-1].offset_data
     os.truncate(sealed, int(share * last))
-    with pytest.raises(ArchiveError, match="not a complete archive"):
+    with pytest.raises(RefusedValue, match="not a complete archive"):
         Archive(sealed, cipher("right"))
 
 
 def test_a_file_that_is_not_there(tmp_path: Path) -> None:
-    with pytest.raises(ArchiveError, match="there is no .*none.tar on the controller"):
+    with pytest.raises(RefusedValue, match="there is no .*none.tar on the controller"):
         Archive(tmp_path / "none.tar", cipher(None))
 
 
 def test_a_database_that_changed_on_its_way_is_not_archived(tmp_path: Path) -> None:
-    with pytest.raises(ArchiveError, match="does not match the hash that etcd gave it"):
+    with pytest.raises(RefusedValue, match="does not match the hash that etcd gave it"):
         write(tmp_path / "short.tar", described(False), CONTENTS, parts()[:-1], None)
     assert list(tmp_path.iterdir()) == []
 
@@ -186,6 +186,6 @@ def test_the_snapshot_is_extracted_once_and_replaces_no_other_file(sealed: Path,
     assert (file.read_bytes(), file.stat().st_mode & 0o777) == (SNAPSHOT, 0o600)
     assert not archive.extract(file)
     file.write_text("mine")
-    with pytest.raises(ArchiveError, match="is not this snapshot"):
+    with pytest.raises(RefusedValue, match="is not this snapshot"):
         archive.extract(file)
     assert file.read_text() == "mine"
