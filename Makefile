@@ -129,7 +129,7 @@ files: build ## Update tests/tarball.txt, the list of files in the tarball
 tables: check-tools ## Update the generated tables of the manual
 	python tests/role_tables.py
 	PYTHONPATH=collections python tests/reference_pages.py
-	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page > docs/reference/inputs.md
+	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md
 
 minor: ## Generate the tables of flags, feature gates and fields of a Kubernetes release (VERSION=1.37.2)
 	lab/setup --also $(or $(VERSION),$(error name the release, such as: make minor VERSION=1.37.2))

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import STORED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.table import READING, STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.plan import DEFAULT_ABOVE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import JUDGES, NO_CLUSTER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import READING, STATES
 from ansible_collections.quorum.kubeadm.tests import role_tables
 
 ROOT = Path(__file__).parents[1]

@@ -23,7 +23,7 @@ from . import fields, flags, gates
 from .release import ETCD_MODULE, GOTYPES, Sources, output, program
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-TABLES = CHECKOUT / "plugins/plugin_utils/_schemas/releases"
+TABLES = CHECKOUT / "plugins/plugin_utils/_inputs/schemas/releases"
 CACHE = Path(os.environ.get("QUORUM_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorum.kubeadm")
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet")
 # Where the components define their flags.

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import OPTIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import images_offer
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_offers import images_offer
 
 
 class ActionModule(BundleAction):

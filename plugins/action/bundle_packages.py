@@ -13,17 +13,10 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError, Wanted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import blame
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_packages import (
-    files_of,
-    has_packages,
-    lacking,
-    parse_file_name,
-    place,
-    system_name,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_packages import files_of, has_packages, lacking, parse_file_name, place, system_name
 
 OPTIONS = {
     "path": {"type": "str", "required": True},

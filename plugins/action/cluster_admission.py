@@ -7,14 +7,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import CORDONED_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import interruptions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import IGNORE_ADMISSION
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import admission
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import admission, interruptions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import IGNORE_ADMISSION
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 NAMES = {"type": "list", "elements": "str", "default": []}

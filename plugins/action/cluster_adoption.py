@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible import context
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, settings, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse, registered
@@ -24,10 +24,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, hand_edits, inventory_files, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
 
 CONNECTION_VARIABLE = re.compile(

@@ -19,10 +19,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import for
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import cloud_init
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import with_name
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import cloud_init
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, claimed_ports, has_cloud, needs_pod_demands, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import CHOSEN_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 MODULE = "quorum.kubeadm.node_info"

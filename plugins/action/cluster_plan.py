@@ -24,18 +24,18 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import with_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, ControllerFiles, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import read_rules, rule_lines, rule_warnings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.rules import read_rules, rule_lines, rule_warnings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, ControllerFiles, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}

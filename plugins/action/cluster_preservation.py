@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import CHECKS, STOPS, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import CHECKS, STOPS, judge
 
 
 class ActionModule(ControllerAction):

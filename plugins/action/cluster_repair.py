@@ -17,12 +17,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import POWER_OFF
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import as_results
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import power_off, rounds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.activity import KILLED_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import POWER_OFF
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.text import as_results
 
 PAUSE = 3
 KEYS = "cluster_encryption_keys"

@@ -11,9 +11,9 @@ from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import PLAYBOOK, protection_lines, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import invocation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import PLAYBOOK, protection_lines, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
 
 COLLECTION = str(invocation.COLLECTION)
 

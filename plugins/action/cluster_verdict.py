@@ -14,15 +14,15 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import as_results
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import CONFIRM
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.causes import arranged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import POD_NETWORK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.activity import KILLED_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.text import as_results
 
 COLOURS = {True: "COLOR_OK", False: "COLOR_ERROR", None: "COLOR_SKIP"}
 # By the option that has the result of their task.

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ZONE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Visits, all_hosts, lines, visits, wave_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_hosts import IS_ENDPOINT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import Visits, all_hosts, lines, visits, wave_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 OUTAGE = "the API is unavailable whenever its etcd or API server is. A restart of etcd can take a minute or more."

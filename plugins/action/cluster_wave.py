@@ -12,8 +12,8 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.visits import surplus
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.visits import surplus
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import SKIP_DRAIN
 
 OPTIONS = {
     "hosts": {"type": "list", "elements": "str", "required": True},

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.action.host_module import ActionModule as HostModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.harm import no_failure_command
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.harm import no_failure_command
 
 
 class ActionModule(HostModule):

@@ -13,14 +13,14 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import together
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.stored_rounds import current_round
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves, forwarded_ports, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import together
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.stored_rounds import current_round
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import Timings, worst_cases
 
 
 def _problems(kept: dict[str, Any]) -> list[str]:

@@ -13,7 +13,7 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import origin_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction, unlogged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import fault, is_as_wanted, keep_former, read, with_server, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeconfig import fault, is_as_wanted, keep_former, read, with_server, write
 
 
 class ActionModule(HostAction):

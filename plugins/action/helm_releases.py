@@ -12,15 +12,15 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.options import OPTIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.options import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source, release_output
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_checks import POD_NETWORK_KEYS, release_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import POD_NETWORK_KEYS, release_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import release_output
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, chart_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents
 
 
 def _check_images(release: dict[str, Any], arguments: dict[str, Any]) -> None:

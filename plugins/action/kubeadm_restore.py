@@ -11,14 +11,14 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import SNAPSHOT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import RESTORED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, FILE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import has_external_etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import RESTORED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import with_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import documents_in, with_encryption
 

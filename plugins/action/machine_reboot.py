@@ -14,7 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action.reboot import ActionModule as Reboot
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.program import SERVED_UNTIL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.shutdown.program import SERVED_UNTIL
 
 OPTIONS = {
     "command": {"type": "list", "elements": "str", "required": True},

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.network_tests import report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.network_tests import report
 
 
 class ActionModule(ControllerAction):

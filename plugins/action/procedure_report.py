@@ -15,7 +15,8 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.applications import applications, of_the_api
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import (
     Visit,
     costs,
     failure_reasons,
@@ -25,7 +26,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_rep
     shifted,
     table,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications, of_the_api
 
 TERMINAL = "quorum.kubeadm.terminal"
 

@@ -12,8 +12,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.power_off import commands
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import COMMAND, IS_OFF
 
 
 class ActionModule(ControllerAction):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.authorities.own import of_task
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.own_authorities import of_task
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction, always_hidden
 
 

@@ -14,16 +14,16 @@ from typing import Any
 from ansible import constants
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import Contents, describe, part_count, taken_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import Contents, describe, part_count, taken_at
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import missing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import missing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import snapshot_archive as archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_retention import retention
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.archive_retention import retention
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import snapshot_in
 
 

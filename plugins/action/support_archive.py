@@ -26,10 +26,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import scalars
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import CHOSEN_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner

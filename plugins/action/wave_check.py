@@ -20,12 +20,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.gates import Gate, read_gate
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.progress import FRESH, Progress
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.rules import GATES, Rules
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.waiting import Closed, wait_for
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.gates import Gate, read_gate
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.progress import FRESH, Progress
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import GATES, Rules
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.waiting import Closed, wait_for
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
 
 OPTIONS = {
     "moment": {"type": "str", "choices": ["listed", "locked", "before", "after", "end"], "required": True},

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes the result of a run to a file, as JSON. The logic is in plugin_utils/_terminal."""
+"""Writes the result of a run to a file, as JSON. The logic is in plugin_utils/_output."""
 
 from __future__ import annotations
 
@@ -38,10 +38,10 @@ from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import callback_events as events
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import with_commands
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import outcomes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import POINTS_UP
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, Status, with_texts, write
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import outcomes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.journal import POINTS_UP
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.result import Result, Status, with_texts, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean
 
 # From 2.22 on, Ansible hides the secrets that it knows when it prints, which is after this callback has taken the text.
 try:

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Shows a run as its plan, one line for each phase, and its summary. The logic is in plugin_utils/_terminal."""
+"""Shows a run as its plan, one line for each phase, and its summary. The logic is in plugin_utils/_output."""
 
 from __future__ import annotations
 
@@ -48,11 +48,11 @@ from ansible.utils import color as colors
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import callback_events as events
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import with_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.screen import Screen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import COLLECTION, playbook_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import POINTS_UP
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Status, without_excerpts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Progress, Text
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean, clean_but_colored, escaped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.invocation import COLLECTION, playbook_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.journal import POINTS_UP
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.outcomes import Status, without_excerpts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Progress, Text
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean, clean_but_colored, escaped
 
 TICK = 0.25
 # Ansible colors the empty line after each line of a diff, too.

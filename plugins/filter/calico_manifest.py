@@ -71,14 +71,9 @@ from typing import Any, Callable, Sequence
 
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.calico_manifest import CalicoSettings, calico_version, edit_calico, untested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
-    CalicoSettings,
-    calico_version,
-    edit_calico,
-    untested,
-)
 
 
 def calico_manifest(documents: Sequence[dict[str, Any]], kubernetes_version: str = "", **settings: Any) -> list[dict[str, Any]]:

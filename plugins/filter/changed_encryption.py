@@ -56,8 +56,15 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, EncryptionAtRest, Layout, file_on_host, layout, layout_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import (
+    FILE,
+    EncryptionAtRest,
+    Layout,
+    file_on_host,
+    layout,
+    layout_in,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
 
 
 def _layout(path: str, text: str) -> Layout:

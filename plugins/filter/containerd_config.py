@@ -45,8 +45,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config as config
 
 
 def containerd_config(text: str, fields: Mapping[str, Any], facts: Mapping[str, Any]) -> str:

@@ -43,8 +43,8 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import Layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import files
 
 
 def encryption_files(layout: Layout, keys: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:

@@ -36,7 +36,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, drop_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DROP_IN, drop_in
 
 
 def heartbeat_files(budget: int) -> list[dict[str, str]]:

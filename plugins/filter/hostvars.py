@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import gone
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.former_addresses import gone
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import failures
 
 
 def serving(

@@ -39,8 +39,8 @@ import ssl
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import der_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate, is_root
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import der_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import is_certificate, is_root
 
 # OpenSSL's X509_CERT_AUX, which follows the certificate: SEQUENCE { trust SEQUENCE { serverAuth } }.
 TRUSTED_FOR_SERVERS = bytes.fromhex("300c300a06082b06010505070301")

@@ -42,7 +42,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import restored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import restored
 
 
 def with_login(value: Any, given: Any) -> Any:

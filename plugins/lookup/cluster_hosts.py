@@ -54,11 +54,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inv
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import complete_all_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import invocation
 
 NAMESPACE = invocation.NAMESPACE
 COLLECTION = invocation.COLLECTION

@@ -50,10 +50,10 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked, without_login
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import Unreadable, download, is_url, parse_manifest, texts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import Unreadable, download, is_url, parse_manifest, texts
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]

@@ -34,7 +34,7 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.authorities.own import of_task
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.own_authorities import of_task
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped

@@ -36,7 +36,7 @@ from typing import Any
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.settings import needing_sudo
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped

@@ -75,14 +75,14 @@ obstacles:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission import kubeadm_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.obstacles import find_obstacles
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_loss import ServedWebhooks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import read_webhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import all_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import kubeadm_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.obstacles import find_obstacles
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhook_loss import ServedWebhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhooks import read_webhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_reading import all_nodes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 

@@ -60,13 +60,13 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.applied_edits import without_manifest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.release_edits import of_all_releases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import without_manifest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.release_edits import of_all_releases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import certificates_dir
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import read_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import read_files
 
 ROOT = Path("/")
 SECONDS = 30

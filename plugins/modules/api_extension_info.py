@@ -47,12 +47,12 @@ webhooks:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_states import read_states
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.exemptions import set_condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhook_states import read_states
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import read_api_services
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.exemptions import set_condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import read_api_services
 
 
 def main() -> None:

@@ -51,7 +51,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
 
 ROOT = Path("/")
 

@@ -61,13 +61,13 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import serving_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import serving_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.comparison import Harmful
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.comparison import Harmful
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = Path("/")) -> dict[str, Any]:

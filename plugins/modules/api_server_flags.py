@@ -50,11 +50,11 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.api_server import restart_with, with_flags
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.api_server import restart_with, with_flags
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
 
 ROOT = Path("/")
 

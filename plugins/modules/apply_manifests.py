@@ -99,10 +99,10 @@ workloads:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.applied_edits import ADVICE, MANAGER, MixedVersions, without_edited
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError, absent, apply, difference, flatten, workloads
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import ADVICE, MANAGER, MixedVersions, without_edited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, absent, apply, difference, flatten, workloads
 
 
 def main() -> None:

@@ -85,15 +85,15 @@ from typing import NamedTuple
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import IN_TEXT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, day, download_key, for_apt, own_key_url
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 
 ROOT = Path("/")
 HIDDEN = f"{IN_TEXT}|(?<= login ).+"

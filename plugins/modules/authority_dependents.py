@@ -77,11 +77,11 @@ report:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.credentials import Rotation
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import describe
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.search import find_dependents, parse_since
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.credentials import Rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.report import describe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.search import find_dependents, parse_since
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
 
 
 def main() -> None:

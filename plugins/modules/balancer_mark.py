@@ -59,7 +59,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE, close_connections, mark
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_api_server
 
 ROOT = Path("/")
 

@@ -160,6 +160,8 @@ from typing import Any, NamedTuple, Sequence  # noqa: E402
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, unverified
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, common_name  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.tls_answer import subject_alt_names  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import (  # noqa: E402
     USER_AGENT,
     Backend,
@@ -173,8 +175,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer 
     parse_greeting,
     tally,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names  # noqa: E402
 
 AT_A_TIME = 32
 TIMEOUTS = (socket.timeout, TimeoutError)  # one and the same from Python 3.10 on

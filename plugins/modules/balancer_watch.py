@@ -100,7 +100,7 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import IGNORED, NEEDED, UNSEEN, Balancer, describe, watch
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
 
 def main() -> None:

@@ -146,13 +146,13 @@ texts:
 
 import os
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, beside, has_mode, install, to_install, to_transfer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule, content_of, mode_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, run_anew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import OPTIONS, Wanted, beside, has_mode, install, to_install, to_transfer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule, content_of, mode_of
 
 
 def main() -> None:

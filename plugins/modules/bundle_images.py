@@ -97,8 +97,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import (
     OPTIONS,
     OURS,
     PINNED,
@@ -109,7 +110,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_im
     parse_list,
     unpinned,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 
 # Measured on two cores with 540 MB in eight archives: one at a time 6.9 s, two 4.4 s, four 4.4 s.
 SIDE_BY_SIDE = 2

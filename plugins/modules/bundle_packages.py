@@ -73,9 +73,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._packages.local_repository import LocalApt, LocalDnf, Unresolvable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import sha256_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.local_repository import LocalApt, LocalDnf, Unresolvable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import BUNDLED, errors
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import is_interrupted
 
 ROOT = Path("/")

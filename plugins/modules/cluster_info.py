@@ -281,20 +281,22 @@ from typing import Any, Iterator, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cloud_nodes, cluster_reading
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import BUDGETS, all_nodes, cluster
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, may_switch_over, read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud import cloud_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import operators
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain_facts import DrainFacts, may_switch_over, read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.local_volumes import read_local_volumes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.topology_spread import strict_constraints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ACTIVE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding import port_claims
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_reading
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_reading import BUDGETS, all_nodes, cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api, evictions, node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use, port_claims
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import feature_use
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120

@@ -136,11 +136,11 @@ from typing import Any, Callable  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up, in_memory  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment, run  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, take_in_or_back  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up, in_memory  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
 
 
 def validate(module: AnsibleModule, text: TextFile, words: list[str], hidden: str | None) -> None:

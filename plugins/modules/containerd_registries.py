@@ -93,10 +93,10 @@ removed:
 
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import HIDDEN, files_of, superfluous
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, look, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import HIDDEN, files_of, superfluous
 
 ROOT = Path("/")
 ENDPOINT = {

@@ -50,8 +50,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import check_steady, run_anew
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kept_files import CONTAINERD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kept_files import CONTAINERD
 
 UNIT = "containerd.service"
 FILES = ("etc/containerd/config.toml", "etc/containerd/proxy.env", f"etc/systemd/system/{UNIT}.d/quorum-kubeadm.conf")

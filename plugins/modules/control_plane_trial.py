@@ -70,11 +70,11 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods, upgrade_trial
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation, upgrade_trial
 
 ROOT = Path("/")
 

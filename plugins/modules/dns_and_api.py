@@ -100,11 +100,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, evictions, node_agents, node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 
 
 def converge(params: Mapping[str, Any], kubectl: Kubectl, check_mode: bool) -> dict[str, Any]:

@@ -47,9 +47,9 @@ nodes:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.dns_spread import spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.dns_spread import spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 
 

@@ -93,10 +93,10 @@ services_problem:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, grant_slices, revoke, revoke_slices
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE, NotAdmitted, request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import ADVICE, NotAdmitted, request
 
 
 def main() -> None:

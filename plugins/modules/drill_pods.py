@@ -72,7 +72,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import workloads
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import Place
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import Place
 
 DRILL = "quorum-drill"
 

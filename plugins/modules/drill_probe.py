@@ -174,9 +174,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import application_client, drill_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import url_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import harm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import claims
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import HiddenArgumentsModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import HiddenArgumentsModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import harm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.credentials import claims
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz", "forwarded"),

@@ -30,7 +30,7 @@ options:
     elements: dict
     default: []
   timings:
-    description: Timings that override the configured ones, named as in the class C(Timings) of C(plugins/plugin_utils/_model/failover.py).
+    description: Timings that override the configured ones, named as in the class C(Timings) of C(plugins/plugin_utils/_endpoint/failover.py).
     type: dict
     default: {}
   budget:

@@ -42,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 timings:
-  description: Milliseconds, counts and booleans, named as in C(Timings) of C(plugins/plugin_utils/_model/failover.py), and this host's C(priority).
+  description: Milliseconds, counts and booleans, named as in C(Timings) of C(plugins/plugin_utils/_endpoint/failover.py), and this host's C(priority).
   returned: success
   type: dict
   sample: {advertisement: 100, priority: 200, check_interval: 100}

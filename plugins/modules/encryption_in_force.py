@@ -61,9 +61,9 @@ from typing import Callable, Optional
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, read, with_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, read, with_marks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, last_words
 
 ROOT = Path("/")

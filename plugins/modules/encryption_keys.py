@@ -66,14 +66,14 @@ import json
 from pathlib import Path
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import STAGED_KEYS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import by_mark, secrets_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import STAGED_KEYS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import by_mark, secrets_in
 
 ROOT = Path("/")
 

@@ -59,12 +59,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import KUBECONFIG_MAPS, config_map, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.references import KUBECONFIG_MAPS, config_map, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_text
 
 ANNOTATION = f"{OURS}endpoint-change"
 

@@ -63,13 +63,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import clients
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.references import with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
 
 # Seconds for each component.
 PATIENCE = static_pods.RESTARTING

@@ -56,15 +56,15 @@ authority:
 from pathlib import Path
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import FILES, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FILES, STAGED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_CA, ETCD_CA_KEY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_CA, ETCD_CA_KEY
 
 ROOT = Path("/")
 

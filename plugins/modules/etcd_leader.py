@@ -49,7 +49,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, asker, local_endpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.leadership import move
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.leadership import move
 
 
 def main() -> None:

@@ -83,14 +83,15 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import NoRoomError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import KEPT, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, scheduled_snapshots, stored_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import old_values
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, old_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import HANDED_OVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import KEPT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import member
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, KUBERNETES
 
 COPIES = (f"{scheduled_snapshots.DIRECTORY}/*.db*", f"{KEPT}/*", STAGED, f"{HANDED_OVER}/*", f"{KUBERNETES}/tmp/kubeadm-backup-etcd-*")
 

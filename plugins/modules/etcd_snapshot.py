@@ -113,14 +113,15 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external, upgrade_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import upgrade_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import SnapshotError, fetch, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import replaced, require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints, patiently
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_usable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_images
 
 ROOT = Path("/")
 # The module of a killed run goes on, and would remove the files of the next run as surplus.

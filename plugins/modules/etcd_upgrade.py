@@ -56,12 +56,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, old_manifests, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS, image
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, image
 
 ROOT = Path("/")
 

@@ -56,7 +56,7 @@ import zlib
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part, write_part
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import HiddenArgumentsModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import HiddenArgumentsModule
 
 
 def main() -> None:

@@ -61,8 +61,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarded_nodes import Forwarder
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import CONFIGURATION, SOCKET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarded_nodes import Forwarder
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_facts import CONFIGURATION, SOCKET
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import patient
 

@@ -56,9 +56,9 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.gate_command import attempt, check_syntax, with_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate_command import attempt, check_syntax, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG
 
 
 def main() -> None:

@@ -100,15 +100,15 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program, reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.client import Helm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.options import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import Wanted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program, reconcile
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.options import OPTIONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG
 
 
 def work(module: AnsibleModule, request: Mapping[str, Any], releases: Sequence[reconcile.Release], kubectl: Kubectl | None) -> None:

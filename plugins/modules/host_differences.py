@@ -57,9 +57,9 @@ kubeadm_files:
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm_files import answer_for
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predictions import PREDICTIONS, Warn, predict
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift.kubeadm_files import answer_for
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift.predictions import PREDICTIONS, Warn, predict
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 
 
 def answer(call: dict[str, Any], warn: Warn) -> dict[str, Any]:

@@ -127,19 +127,19 @@ from typing import Any, Mapping, TypedDict
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.given_authorities import read_public
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_retries import LONGEST_PAUSE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, may_pass
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens as tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import read_public
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, may_pass
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import LONGEST_PAUSE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, ApiServer, certificates_dir
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import PKI, ApiServer, certificates_dir
 
 ROOT = Path("/")
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")

@@ -75,11 +75,11 @@ stdout:
 """
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificate_renewal import certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
 def main() -> None:

@@ -49,7 +49,7 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl
 

@@ -72,11 +72,15 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, joining
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET, directories_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import recording
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     ARGUMENTS,
@@ -88,12 +92,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     render,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import GENERATED, answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, restored_node, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET, directories_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, url_host
 
 ROOT = Path("/")
 DROP_IN = """\

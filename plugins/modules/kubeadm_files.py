@@ -117,9 +117,9 @@ shared:
   type: dict
 """
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm_files import answer_for, edits_for
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift.kubeadm_files import answer_for, edits_for
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
 def main() -> None:

@@ -75,14 +75,14 @@ import re
 from functools import partial
 from typing import Any, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import ask_runtime, component
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import ask_runtime, component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import cluster_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import with_advice
 
 
 def ask(runner: Runner, *argv: str) -> str:

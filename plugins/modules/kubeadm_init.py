@@ -182,25 +182,25 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.replaced_node import keep_unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import given_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import given_authorities, shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import CLUSTER, ETCD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority as etcd_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_options
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, join_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, command, install_kubeconfig, kubeadm, reset, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ETCD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     CA_CERTIFICATE,
     CA_KEY,
     ETCD_DATA,
@@ -214,7 +214,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_authority,
     read_traces,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority as etcd_authority, external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 
 ROOT = Path("/")
 AUTHORITY = ["init", "phase", "certs", "ca"]

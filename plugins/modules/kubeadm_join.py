@@ -144,19 +144,18 @@ rc:
 from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.replaced_node import keep_unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_options
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import write_public
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.given_authorities import write_public
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, forget_own_member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_options
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import (
     BusyError,
     KubeadmError,
@@ -167,9 +166,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
     reset,
     unfinished,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 
 ROOT = Path("/")
 # ErrTooManyLearners in api/v3rpc/rpctypes/error.go of etcd.

@@ -129,15 +129,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, drop_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet_server, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison, controllers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check, raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     ARGUMENTS,
     NODE_ARGUMENTS,
@@ -150,12 +149,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     run_in,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kept_files, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, image
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, KUBELET_PATHS, Change, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check, raft_log
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DROP_IN, drop_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import canary, comparison, controllers
 
 ROOT = Path("/")
 # For how many seconds each component may come up.

@@ -155,26 +155,27 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, replaced_node, restored_node, restored_trust, snapshot_contents
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import restored_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node, restored_trust, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RESTARTING, start_limit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, snapshot_contents
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render, rehearsal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, own_version, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG, read_api_server, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import EXTERNAL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.provider_ids import replace_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import restored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.provider_ids import replace_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render, rehearsal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, own_version, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import SUPER_ADMIN_KUBECONFIG, read_api_server, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RESTARTING, start_limit
 
 ROOT = Path("/")
 READY_SECONDS = RESTARTING

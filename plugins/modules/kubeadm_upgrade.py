@@ -110,25 +110,25 @@ import shutil
 from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificate_renewal import renew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import ETCD_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, last_check, raft_log
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, command, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import installed_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, command, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     KUBELET_FILES,
     KUBERNETES,
@@ -136,11 +136,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_api_server,
     read_images,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import renew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.old_manifests import OLD_MANIFESTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words, start_limit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import PAUSE_FLAG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation
 
 ROOT = Path("/")
 # The components whose images have Kubernetes' own version.

@@ -64,18 +64,18 @@ from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import daemon_rollout
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.kubeadm_objects import STEADY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import STEADY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS, ARGUMENTS, described, documents, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 
 ROOT = Path("/")
 KUBE_PROXY = "kube-proxy"

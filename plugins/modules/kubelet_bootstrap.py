@@ -54,12 +54,12 @@ from typing import Any, Callable, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG, located
 
 ROOT = Path("/")
 PAUSE = 0.5

@@ -58,9 +58,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import finalizers
 
 PAUSE = 1.0
 # For the calls of kubectl themselves, after the wait.

@@ -55,8 +55,14 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.applied_edits import (
+    ADVICE,
+    MANAGER,
+    MixedVersions,
+    brings_other_images,
+    without_edited,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import ADVICE, MANAGER, MixedVersions, brings_other_images, without_edited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError, KubernetesObject
 

@@ -74,13 +74,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import address_move
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import RECORD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
 def run_stage(params: Mapping[str, Any], runner: Runner, root: Path) -> str:

@@ -161,10 +161,10 @@ cordoned_by_others:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.drain_guard import DrainGuard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.balancers import exclude
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl

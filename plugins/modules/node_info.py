@@ -603,41 +603,43 @@ from typing import Any, Iterable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import BEGUN, data_revision, find, read_record, restore_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import read_scheduled
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY as SNAPSHOTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import shortened_reach
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.status import read_uploads
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import NAME_LENGTH, Process, all_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import read_forwarder
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_rules import has_rules
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import read_heartbeats
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reconciler import lacks_reconciler
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import read_progress
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import metrics, wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import read_configuration
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubelet_serving import read_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_certificates, read_given
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.status import read_renewal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.progress import read_progress
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.stored_objects import has_plain_secret
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.address_movers import read_movers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import read_endpoint_use, read_old_endpoint
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_facts import read_forwarder
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_rules import has_rules
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.health_requests import is_reporter_asked
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import stale_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import is_interrupted
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import wait_for_earlier
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import template_edit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import left_elsewhere
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import read_serving
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.health_requests import is_reporter_asked
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates, read_given
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket, read_kubelet_setup, read_programs
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import metrics, wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import wait_for_earlier
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import left_elsewhere
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import actual_membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_ip import read_node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD, own_proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     API_SERVER_MANIFEST,
     PATCHES,
     UNFINISHED_MARK,
@@ -647,19 +649,18 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
     token_issuers,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable, text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY as SNAPSHOTS, read_scheduled
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import has_plain_secret
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import shortened_reach
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import read_heartbeats
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reconciler import lacks_reconciler
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import read_uploads
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, registries, repository_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import read_configuration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_cri_socket, read_kubelet_setup, read_programs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import read_upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_trial import read_trial
 
 ROOT = Path("/")
 # A process that is just being started again has another socket by the time that processes are read.

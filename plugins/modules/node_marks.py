@@ -72,10 +72,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MARKS, remembered_marks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MARKS, remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 
 
 class Marks(NamedTuple):

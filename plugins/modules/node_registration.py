@@ -56,19 +56,19 @@ from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL, PROVIDER_ID
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership, clear_stale_mark, registered_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, read_api_server, read_node_name
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import EXTERNAL, PROVIDER_ID
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import actual_membership, clear_stale_mark, registered_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, read_api_server, read_node_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 ROOT = Path("/")

@@ -86,12 +86,12 @@ from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, empty, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import HOSTS_FILE, ROOT, Cleaning
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBERNETES
 
 
 def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _: None) -> dict[str, Any]:

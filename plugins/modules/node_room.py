@@ -48,10 +48,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ACTIVE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 TIMEOUT = 120
 

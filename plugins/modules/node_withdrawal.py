@@ -37,7 +37,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.program import withdraw
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.shutdown.program import withdraw
 
 
 def main() -> None:

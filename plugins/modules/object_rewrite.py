@@ -72,8 +72,8 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.object_rewrite import RewriteError, advice, asker, rewrite_all
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import RewriteError, advice, asker, rewrite_all
 
 ROOT = Path("/")
 

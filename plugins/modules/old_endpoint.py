@@ -67,10 +67,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import connected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.clients import connected
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import release
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = Path("/")) -> bool:

@@ -62,11 +62,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import proxy_daemons
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, OWN_FILES, Daemon, placed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import proxy_daemons
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import HAPROXY, OWN_FILES, Daemon, placed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 
 # Seconds. The kubelet reads its manifests every 20 at the latest, and gives a pod 30 to stop.
 PATIENCE = 90

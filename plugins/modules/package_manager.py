@@ -75,6 +75,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import login_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
@@ -91,7 +92,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repositor
     proxy_of_dnf,
     replace_in_rpm,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 
 ROOT = Path("/")
 

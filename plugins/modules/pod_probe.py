@@ -193,12 +193,12 @@ import signal
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import FALLBACK, PREFIX, Settings, no_results, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import places
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import FALLBACK, PREFIX, Settings, no_results, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import places
 
 
 def stop(*_arguments: Any) -> None:

@@ -94,13 +94,13 @@ report:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import read_webhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.restart import Restart, result_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.workload_restart import Outcome, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.restart import Restart, result_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.workload_restart import Outcome, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhooks import read_webhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import Pod
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 

@@ -105,13 +105,13 @@ from datetime import datetime, timezone
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pending_drains import taint_only
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import taint_only
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import RUNNING, is_borrowed_by, read, work
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.procedure_lease import RUNNING, is_borrowed_by, read, work
 
 # A run that has failed does not wait for a restart of the API server to say so.
 SECONDS = 60

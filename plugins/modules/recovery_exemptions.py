@@ -56,10 +56,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, finalizers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import finalizers
 
 
 def finish(kubectl: Kubectl, params: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:

@@ -70,14 +70,13 @@ from typing import Any, Callable, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_keys, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
 
 ROOT = Path("/")
 

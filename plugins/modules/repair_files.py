@@ -69,13 +69,13 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS, described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import Host, Remedy, offer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 ROOT = Path("/")
 

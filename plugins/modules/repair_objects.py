@@ -72,13 +72,13 @@ from typing import Any, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import remedy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.catalogue import ADMINISTRATORS, KUBEADM_CONFIG, OBJECTS, PROXY_CONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
 def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path = Path("/")) -> dict[str, Any]:

@@ -53,11 +53,11 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.replaced_node import has_anything, set_aside
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import given_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, member_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import has_anything, set_aside
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import given_directories
 
 ROOT = Path("/")
 

@@ -77,15 +77,15 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Callable, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_trust
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_trust
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 ROOT = Path("/")
 

@@ -75,11 +75,11 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.issuing import kubelet_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import record
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import record
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import kubelet_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES
 
 ROOT = Path("/")
 

@@ -77,16 +77,16 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import serving_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import CHAIN, read_rotation, stage_mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import config_maps, files, progress, record, retired
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.host import Host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import retired, serving_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, progress, record
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.host import Host
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, read_rotation, stage_mark
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import located
 
 ROOT = Path("/")
 END = "end"

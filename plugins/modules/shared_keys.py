@@ -40,7 +40,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
 
 ROOT = Path("/")
 

@@ -53,9 +53,9 @@ from typing import Any, Callable, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, layout_in, read, with_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, read, with_marks
 
 SHOWN = 10
 RECOVERY = "Run `ansible-playbook quorum.kubeadm.repair`, which gives the key back or deletes the objects"

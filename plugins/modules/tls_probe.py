@@ -115,7 +115,7 @@ from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, tls_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
 
 # Between two attempts, seconds.
 INTERVAL = 0.5

@@ -62,9 +62,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE, NotAdmitted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.trial_pod import place_for, why_no_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import ADVICE, NotAdmitted
 
 
 def main() -> None:

@@ -69,12 +69,12 @@ dns_unscheduled:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import DNS, Scope, report, scheduled_pods, wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS, Scope, report, scheduled_pods, wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import with_advice
 
 
 def unscheduled_dns(kubectl: Kubectl) -> list[KubernetesObject]:

@@ -57,9 +57,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import report, wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import report, wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import with_advice
 
 
 def main() -> None:

@@ -102,7 +102,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import Pending, explain, read, report, wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import with_advice
 
 
 def main() -> None:

@@ -64,10 +64,10 @@ wave:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import read_survey
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.waves import next_wave
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import read_survey
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.waves import next_wave
 
 
 def main() -> None:

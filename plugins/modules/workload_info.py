@@ -84,11 +84,11 @@ interruptions:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.interruptions import Visits, find_interruptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import Reading
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Visits, find_interruptions
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading
 
 
 def main() -> None:

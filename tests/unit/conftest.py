@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 
 from .needs import ROOT, need
 

@@ -18,8 +18,8 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_chart import VALUES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import VALUES
 
 ROOT = Path(__file__).parents[2]
 FILES = [ROOT / "site.yml", *sorted(ROOT.glob("playbooks/**/*.yml")), *sorted(ROOT.glob("roles/*/tasks/*.yml"))]
@@ -64,7 +64,7 @@ def work_files() -> list[str]:
 def choices() -> dict[str, list[Any]]:
     """The variables from which paths are computed, with every value that each can have."""
     inputs = {field.name: field.metadata["choices"] for field in fields(ClusterInputs)}
-    remedies = re.findall(r'"(\w+\.yml)"', "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/plugin_utils/_causes/**/*.py")))
+    remedies = re.findall(r'"(\w+\.yml)"', "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/plugin_utils/_repair/**/*.py")))
     systems = [{"system": {"packages": kind}} for kind in ("deb", "rpm")]
     return {
         "plan": [

@@ -13,8 +13,8 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import EVERYBODY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
 from .samples import clean_machine

@@ -11,7 +11,7 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import HOOK_PENDING
 
 from . import test_lost_connections as planned_by_hand
 from .ansible_programs import CONFIGURATION, run_without_modules

@@ -22,14 +22,14 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
 from .company import ROOT as ROOT_CA, Issued
 from .samples import clean_machine

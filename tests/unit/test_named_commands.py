@@ -9,7 +9,7 @@ import ast
 import re
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import PACKAGES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import PACKAGES
 
 ROOT = Path(__file__).parents[2]
 # Essential packages, systemd, the package manager, and what the requirements and node_info demand.

@@ -1,5 +1,5 @@
 ---
-# Replaces damaged manifests, certificates, keys and kubeconfigs. `step` has the work of each host: plugin_utils/_causes/files.py.
+# Replaces damaged manifests, certificates, keys and kubeconfigs. `step` has the work of each host: plugin_utils/_repair/files.py.
 - name: Read shared keys and settings on the peers
   quorum.kubeadm.repair_files:
     state: offered

@@ -10,14 +10,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff, last_problem
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import INCLUSION, excluded_for
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.drain_guard import DrainGuard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import (
     CORDONED_BY,
     COUNTING,
     DAEMON_SETS,
@@ -33,11 +30,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     leaves,
     lost_for_ever,
     merged,
-    noted,
     not_again,
+    noted,
     why_kept,
     workloads,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import INCLUSION, excluded_for
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
 
 PAUSE = 1.0
 SIDE_BY_SIDE = 4

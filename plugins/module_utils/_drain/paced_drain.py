@@ -11,12 +11,13 @@ from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Callable, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import replace_first
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.drain_guard import DrainGuard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import (
     CORDONED_BY,
     EVICTED,
     REVISION,
@@ -27,10 +28,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     leaves,
     released,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import set_pending
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import replace_first
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import LAST, Pacer, Scene
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pending_drains import set_pending
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import Placement, occupies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import (
     UNSCHEDULABLE,
@@ -41,11 +41,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery imp
     baseline_of,
     read_baselines,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.jobs import WAY_OUT, JobPod, why_fatal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import Owner, may_replace_first, owner_of, serves
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import Transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.jobs import WAY_OUT, JobPod, why_fatal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, owner_of, serves
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement, occupies
 
 PAUSE = 0.5
 # Seconds to wait for the other nodes of the wave to be cordoned.

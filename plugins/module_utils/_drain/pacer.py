@@ -11,14 +11,14 @@ from typing import Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, blocking, controller, identity, leaves, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import Pod, blocking, controller, identity, leaves, released
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import Baseline, Recovery
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.replace_first import WITHOUT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import Owner, serves, tolerance
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.pacing import Candidate, Standing, may_leave
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, serves, tolerance
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.pacing import Candidate, Standing, may_leave
 
 # Seconds after which a node that does not use its turn is passed over: its drain may have failed.
 TURN = 10.0

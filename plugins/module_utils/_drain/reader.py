@@ -11,14 +11,14 @@ from hashlib import sha256
 from typing import Any
 from urllib.parse import urlencode
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.pods import claims
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import leaves
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.pods import claims
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import leaves
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import Placement
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import Observed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import Owner, owner_of, top_of, workload_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, owner_of, top_of, workload_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement
 
 CSI = "kubernetes.io/csi/"
 _OPERATORS = {"In": "{} in ({})", "NotIn": "{} notin ({})", "Exists": "{}", "DoesNotExist": "!{}"}

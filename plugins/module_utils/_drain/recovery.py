@@ -10,9 +10,9 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import EVICTED, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import EVICTED, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import BUILT_IN, Owner, serves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition, epoch_seconds
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import BUILT_IN, Owner, serves
 
 # Seconds in which none of its pods starts or ends, after which no more is expected of a workload: one with a pod that the scheduler cannot place (it tries
 # again within ten seconds of a change); one that was degraded before; one whose operator does not say how many pods it wants.

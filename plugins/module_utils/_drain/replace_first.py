@@ -13,16 +13,16 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, path_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.pods import replacement
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import RELEASED, REVISION, controller, identity, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, Request, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.pods import replacement
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import RELEASED, REVISION, controller, identity, released
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import UNSCHEDULABLE, Observed, why_unschedulable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import is_steered
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import Transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import is_steered
 
 WITHOUT = "accept an interruption with `-e cluster_drain_replace_first=false`"
 # The share of the timeout for which an old pod may wait, and the seconds in which its ReplicaSet must have created another.

@@ -11,7 +11,7 @@ from typing import Any, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client, drill_load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import (
     OWNER,
     PAUSE,
     NotAdmitted,

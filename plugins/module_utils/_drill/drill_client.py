@@ -42,7 +42,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Answer, Refused, read_head, refusal, why
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Controls, KeptConnections, Streams, cancel
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import Neighbourhood
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.harm import LOST_WRITE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.harm import LOST_WRITE
 
 # More than all objects of twelve hours have, and a bound.
 LIMIT = 32 * 1024 * 1024

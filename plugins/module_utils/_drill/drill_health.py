@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any, Iterable, Mapping, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, Member, list_members, with_health
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 
 LOCAL = [f"https://127.0.0.1:{ETCD_CLIENTS}"]
 

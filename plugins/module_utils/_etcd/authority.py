@@ -10,12 +10,12 @@ from typing import Any, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import API_SERVER_CLIENT, read_ca_hash
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, has_external_etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import API_SERVER_CLIENT, read_ca_hash
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_CA, ETCD_CA_KEY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_CA, ETCD_CA_KEY
 
 # The certificate comes last: by it a host is known to have the CA.
 FILES = {"key": ETCD_CA_KEY, "certificate": ETCD_CA}

@@ -12,10 +12,11 @@ from pathlib import Path
 from typing import Any, Callable, Iterable, Mapping, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, was_cut
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import T, Deadline, attempts, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, T, attempts, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_gateway
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import etcd_gateway
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     API_SERVER_MANIFEST,
     ETCD_MANIFEST,
@@ -24,7 +25,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     located,
     url_host,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS
 
 ETCD_PKI = f"{PKI}/etcd"
 CLIENT_CERTIFICATE = f"{ETCD_PKI}/healthcheck-client.crt"

@@ -12,7 +12,7 @@ import sys
 import threading
 from typing import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import Ask, EtcdError, asker_with
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_gateway import Ask, EtcdError, asker_with
 
 LOCK = "quorum.kubeadm/snapshot"
 # Seconds after which a lock is free whose holder was killed, and for how long a turn is waited for.

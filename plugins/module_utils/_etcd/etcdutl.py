@@ -18,8 +18,8 @@ from typing import Iterator, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE, BusyError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_directories
 
 CTR = ("ctr", "--address", "/run/containerd/containerd.sock", "--namespace", "k8s.io", "images")
 MOUNT = "run/quorum.kubeadm.etcdutl"

@@ -9,11 +9,12 @@ import ssl
 from pathlib import Path
 from typing import Any, Iterable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_authority
 
 # Every API server writes its cluster's CA there when it starts.
 AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication"

@@ -11,8 +11,8 @@ from typing import Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import size_mb
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import size_mb
 
 PAUSE = 1.0
 # MiB by which a learner's data has to grow to count as progress: the size of one file of etcd's log.

@@ -22,8 +22,8 @@ from typing import IO, Any, Callable, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError, connected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, flag, image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_gateway import EtcdError, connected
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_DATA, ETCD_MANIFEST, flag, image
 
 # In protobuf: the method PUT and the start of the path; and before them the entry's index, its length and the request's ID.
 V2_REQUEST = re.compile(rb"\x12\x03PUT\x1a./0/(?:members/|version)", re.DOTALL)

@@ -23,9 +23,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
     was_cut,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Client, get_once
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import NO_ANSWER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.tls_answer import subject_alt_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import Client, get_once
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_retries import NO_ANSWER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
     CERTIFICATE_DATA,
@@ -36,9 +39,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     located,
     read_api_server,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
 
 CLIENT = f"{PKI}/apiserver-kubelet-client"
 # Seconds for which a request is repeated. It is short, because plans also ask servers that are broken.

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     ApiServer,
     kubeconfig_server,

@@ -17,8 +17,8 @@ from urllib.parse import urlencode
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_retries
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import PASSING, Retries, cause_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_retries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_retries import PASSING, Retries, cause_in
 
 KubernetesObject = Dict[str, Any]
 

@@ -9,8 +9,8 @@ import secrets
 import string
 from typing import Any, Iterable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
 
 SECRET_TYPE = "bootstrap.kubernetes.io/token"
 SECRET_NAME = "bootstrap-token-"

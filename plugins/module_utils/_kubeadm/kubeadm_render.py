@@ -17,14 +17,14 @@ from pathlib import Path
 from typing import Any, Callable, Mapping, NamedTuple, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import with_signer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import with_signer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, KUBELET_FILES, KUBERNETES, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, KUBELET_FILES, KUBERNETES, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation
 
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd")
 MANIFESTS = {f"{component}.yaml": f"{KUBERNETES}/manifests/{component}.yaml" for component in COMPONENTS}

@@ -17,14 +17,19 @@ from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import Directories, is_dedicated, read_directories
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy, recording
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import listening_on
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import COMPONENT_METRICS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy, recording
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_origin import origin_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
     CA_KEY,
@@ -41,12 +46,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     certificates_dir,
     read_traces,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import listening_on
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import COMPONENT_METRICS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import with_advice
 
 # Services on the hosts use this file without Ansible.
 if TYPE_CHECKING:

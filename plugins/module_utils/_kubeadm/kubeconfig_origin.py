@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import common_name, public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded, is_certificate, public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CERTIFICATE_DATA
 
 
 class Origin(NamedTuple):

@@ -15,10 +15,9 @@ from typing import Iterable, Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import pod_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, PKI, STATIC_PODS, SUPER_ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups, pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import pod_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBERNETES, MANIFESTS, PKI, STATIC_PODS, SUPER_ADMIN_KUBECONFIG
 
 # Has the files during a reset, so that the run after a killed one finds them.
 HELD = "var/lib/quorum.kubeadm/held-during-reset"

@@ -10,10 +10,10 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import Directories, directories_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described, RunIn, documents, render, run_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, member_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, directories_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_DATA, ETCD_MANIFEST, STATIC_PODS
 
 # The checks that fail only because the old cluster is there, or the new etcd is not yet. The plan has checked which programs have these ports.
 OF_THE_OLD_CLUSTER = (

@@ -21,10 +21,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.health_requests import is_reporter_asked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import shown_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.health_requests import is_reporter_asked
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 # While it exists, the health reporter of the role haproxy says that the API server is not ready. It names who has set it; that of the renewal timer is empty.
 OUT_OF_SERVICE = "run/quorum-renewal/out-of-service"

@@ -12,21 +12,21 @@ from typing import Callable, Collection, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import is_dedicated
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import (
     Verdict,
     api_server_problems,
     etcd_verdict,
     leaderless,
     others_serve,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, ApiServer, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS, ApiServer, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, SCHEDULER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 
 ROOT = Path("/")
 PAUSE = 1.0

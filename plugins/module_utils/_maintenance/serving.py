@@ -13,8 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     CLIENT_CERTIFICATE,
     Ask,
@@ -24,13 +24,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     local_endpoints,
     with_health,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.node_serving import behind, node_problems, when_booted, when_started
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, just_started, start_limit, why_unhealthy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
 
 ROOT = Path("/")
 # Whence the kubelet has it, too (machine/info.go of cAdvisor).

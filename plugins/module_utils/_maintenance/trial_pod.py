@@ -12,7 +12,7 @@ from typing import Callable, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import last_events
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, condition
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import Place, create
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import Place, create
 
 PAUSE = 0.5
 # Seconds after which the kubelet ends a pod that a killed run has left.

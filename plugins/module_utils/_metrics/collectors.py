@@ -14,20 +14,22 @@ from pathlib import Path
 from typing import Any, Callable, Iterable, Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import BORROWER, FAILED, LEASE, PROCEDURE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import forwarder_facts, haproxy_socket, proxy_status
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubelet_serving import SELF_SIGNED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_certificates, read_given
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.status import read_renewal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, proxy_status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding import forwarder_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context, why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import BORROWER, FAILED, LEASE, PROCEDURE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates, read_given
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, kubeconfig_server, read_api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, kubeconfig_server, read_api_server
 
 # Seconds for one request, and for all collectors together. The scrape configuration allows nine.
 ANSWER, DEADLINE = 2.0, 7.0

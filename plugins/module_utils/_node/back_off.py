@@ -17,8 +17,8 @@ from typing import Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import host_kubelets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import host_kubelets
 
 FORGOTTEN_AFTER = 600
 

@@ -15,9 +15,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import checkpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_FILES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STEADY, NotUp
 
 CONFIGURATION = KUBELET_FILES["config.yaml"]

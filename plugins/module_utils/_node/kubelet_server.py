@@ -17,15 +17,14 @@ from pathlib import Path
 from typing import Callable, Iterator, Optional
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_mounted_host_paths, static_pods_of, why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ADMIN_KUBECONFIG,
     KUBELET_KUBECONFIG,
     MANIFESTS,
@@ -35,6 +34,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_api_server,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DROP_IN
 
 NotReady = Callable[[Path, ApiServer], Optional[str]]
 # Seconds for each of the two questions, which control planes there are and which pods the kubelet has. Where no API server serves, nobody answers them.

@@ -12,18 +12,18 @@ from time import gmtime, strftime
 from typing import Any, Callable, Iterable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies, remove_logins
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import find_copies, remove_logins
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import SUPER_ADMIN_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import configured_cri_socket
 
 ROOT = Path("/")
 FAMILIES = ("iptables", "ip6tables")

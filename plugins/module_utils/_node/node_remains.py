@@ -12,17 +12,21 @@ import re
 from pathlib import Path
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import BEGUN, KEPT, RECORD, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES, RETIRED, read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import PLACES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeconfig_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kubeconfig_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, RETIRED, read_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     CA_CERTIFICATE,
     ETCD_DATA,
     KUBERNETES,
@@ -31,11 +35,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     certificates_dir,
     located,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY_CERTIFICATES, MODULES, SYSCTLS, UPLOAD_SETTINGS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, RECORD, STAGED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import HAPROXY_CERTIFICATES, MODULES, SYSCTLS, UPLOAD_SETTINGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
 
 SYSTEMD = "etc/systemd/system"
 KUBELET = "kubelet.service"

@@ -9,18 +9,17 @@ from pathlib import Path
 from typing import Iterable, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_serving, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints, issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing, kubelet_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PKI, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, checkpoints, kept_files, kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_FILES, PKI, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, Check, NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DROP_IN
 
 KUBELET = "kubelet"
 KUBELET_PATHS = (*KUBELET_FILES.values(), DROP_IN)

@@ -20,14 +20,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process as HostProcess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, ApiServer, flag, located, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, der_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS, PORTS, loopback
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBERNETES, PKI, ApiServer, flag, located, read_api_server
 
 ETCD, KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER = "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"
 # In the order in which they need each other.

@@ -10,10 +10,10 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import API_SLICE, DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import API_SLICE, DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import pings
 
 DEPLOYMENT, DAEMON_SET = Reference("Deployment", "kube-system", "coredns"), Reference("DaemonSet", "kube-system", NODE_DNS)
 SERVICE = Reference("Service", "kube-system", DNS)

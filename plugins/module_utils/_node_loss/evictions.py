@@ -13,14 +13,14 @@ import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import MIRROR
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import MIRROR
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ACTIVE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DEFAULT_TOLERATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import MANAGER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DEFAULT_TOLERATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import UNREACHABLE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 NAME, VERSION = "quorum-kubeadm-early-eviction", "admissionregistration.k8s.io/v1"
 SECONDS = "quorum.kubeadm/toleration-seconds"

@@ -8,8 +8,9 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import fields, pings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import fields
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.node_dns import wait_for_rollout

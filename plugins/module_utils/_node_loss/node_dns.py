@@ -8,19 +8,19 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import daemon_rollout, dns_spread
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import pod_requests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import pod_requests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ACTIVE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import DAEMON_SET, DEPLOYMENT, SERVICE, Objects, annotation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import NAMED, Load, pod_demands
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 TOPOLOGY = ("service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints")
 BUDGETS = "/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets"

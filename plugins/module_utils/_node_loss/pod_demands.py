@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Iterable, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import amounts_of, occupies, pod_requests, tolerates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import amounts_of, occupies, pod_requests, tolerates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 
 UNREACHABLE = "node.kubernetes.io/unreachable"

@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, flag
 
 RECONCILER = "endpoint-reconciler-type"
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_FILES
 
 RESERVED = ("systemReserved", "kubeReserved")
 

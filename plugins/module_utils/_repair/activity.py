@@ -19,8 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import configured_cri_socket
 
 # Has the name of the run of `repair` that is changing the cluster. /run needs no disk.
 LOCK = "run/quorum.kubeadm.repair"

@@ -13,8 +13,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_FILES, PKI, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_FILES, PKI, located
 
 # Exists during a move, after the files have lost the former addresses. `kubeadm reset` empties this directory.
 RECORD = "var/lib/kubelet/quorum.kubeadm.move"

@@ -13,25 +13,24 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, processes, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import config_map
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing, kubelet_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import clients
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.references import config_map
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups, pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import PODS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_serving, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_FILES, PATCHES, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import CERTIFICATES, KUBELET_FLAGS, RECORD, names_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable, stopped
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PATCHES, located
 
 # The new address for each former one.
 Moves = Mapping[str, str]

@@ -11,11 +11,10 @@ import time
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import keep_copy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import checkpoints, kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, STEADY, NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import host_kubelets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import host_kubelets
 
 # Start in pkg/kubelet/cm/container_manager_linux.go of k8s.io/kubernetes v1.37.2. Both managers fail there over their checkpoint alone.
 _REFUSAL = re.compile(r"start (cpu|memory) manager error: (.*?)(?:, please drain|\"?$)", re.MULTILINE)

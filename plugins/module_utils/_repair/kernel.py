@@ -12,8 +12,8 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import KERNEL_DEFAULTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import MODULES_FILE, SYSCTL_FILE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import KERNEL_DEFAULTS
 
 FORWARDING = "net.ipv4.ip_forward"
 # kube-proxy and pod networks set these themselves, as the kubelet does its defaults.

@@ -14,9 +14,9 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.activity import LOCK
 
 NAME = "repair"

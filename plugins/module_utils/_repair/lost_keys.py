@@ -17,14 +17,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, IDENTITY, EncryptionAtRest, Layout, readers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import FILE_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, flag, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import resume_api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, EncryptionAtRest, Layout, readers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import FILE_FLAGS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag, read_api_server
 
 SHOWN = 10
 # Seconds. An API server reads its file again within a minute, and the kubelet may restart it meanwhile.

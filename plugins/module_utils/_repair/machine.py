@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, KUBERNETES, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_DATA, ETCD_MANIFEST, KUBERNETES, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_cri_socket
 
 # With less than these left, and less than a twentieth, a file system is full. etcd allocates each file of its log, 64 MB, at once.
 LEAST_MB, LEAST_INODES = 64, 100

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts, last_problem
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import tolerates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import tolerates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Kubectl, KubectlError, condition
 
 KEY = "node.kubernetes.io/out-of-service"

@@ -10,11 +10,11 @@ import re
 from pathlib import Path
 from typing import TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import is_unedited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import is_unedited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files
 
 CONFIG = "/etc/containerd/config.toml"
 DEFAULT_ROOT = "/var/lib/containerd"

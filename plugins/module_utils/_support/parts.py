@@ -16,10 +16,11 @@ from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, Seque
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import forwarder_facts, haproxy_socket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding import forwarder_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import crictl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import crictl
 
 # Seconds for a command, and for a list of objects.
 SECONDS = 20

@@ -14,7 +14,7 @@ from typing import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import installation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import installation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support import parts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
 

@@ -12,9 +12,9 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, Wanted, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError, Wanted, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import Offer
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_offers import Offer
 
 
 class BundleAction(HostAction):

@@ -14,9 +14,9 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import COLLECTION
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, Status, Task
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.invocation import COLLECTION
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.outcomes import Outcome, Status, Task
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean
 
 # The attribute of Ansible's statistics by which the callback terminal tells the callback phases that the durations are on the screen.
 DURATIONS_SHOWN = "quorum_durations_shown"

@@ -21,7 +21,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked_message
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import intercept
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import commands, invocation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import commands, invocation
 
 # The settings that Ansible takes as the defaults of its options.
 CONFIGURED = {

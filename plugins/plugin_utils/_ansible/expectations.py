@@ -14,15 +14,15 @@ from typing import Any, NamedTuple, TypedDict
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predictions import PREDICTIONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift.predictions import PREDICTIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import ROLES, Call, Scope, TaskWalk, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_offers import OFFERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES, SECRETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.worker_view import WorkerView, worker_view
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import OFFERS
 
 # Modules that only some hosts need, with what they return if there is nothing to do. Each runs by itself, in check mode.
 SEPARATE: dict[str, dict[str, Any]] = {

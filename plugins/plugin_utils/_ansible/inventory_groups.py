@@ -12,9 +12,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_encoding import MARK
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 
 # What others call these groups: Kubespray, k3s-ansible, and older guides of kubeadm.
 OTHER_NAMES = {

@@ -11,8 +11,8 @@ from collections.abc import Callable
 
 from ansible import constants
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.layout import fitted, truncated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Text
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.layout import fitted, truncated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Text
 
 COLORS = {"ok": "COLOR_OK", "changed": "COLOR_CHANGED", "warning": "COLOR_WARN", "error": "COLOR_ERROR", "faint": "COLOR_SKIP"}
 ERASE = "\r\x1b[K"

@@ -12,7 +12,7 @@ from typing import Any
 from ansible import constants, context
 from ansible.plugins.loader import connection_loader
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import playbook_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.invocation import playbook_name
 
 # By option of the connection plugin ssh, with its variable. ansible.cfg has the reasons.
 SSH = {

@@ -22,5 +22,5 @@ def stored_once(hostvars: Mapping[str, Any], name: str) -> Any:
 
 
 def progress_of(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The fields of `_plan.gates.progress.Progress`; empty in a run without gates, hooks and stops."""
+    """The fields of `_maintenance.gates.progress.Progress`; empty in a run without gates, hooks and stops."""
     return (stored(hostvars, "localhost", "__progress") if "localhost" in hostvars else None) or {}

@@ -15,9 +15,9 @@ from ansible.parsing.vault import VaultLib, match_encrypt_secret
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import age
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 
 
 def has_identity(loader: Any) -> bool:

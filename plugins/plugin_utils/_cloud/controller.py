@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import CONTROLLER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import CONTROLLER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_checks import normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import is_external
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import normalized
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 INPUT, ELSEWHERE = "cluster_cloud_controller", "external"
 OTHERWISE = f"if you install it in another way, write {INPUT}: {ELSEWHERE}"

@@ -9,13 +9,13 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL, TAINT, Cloud, findings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import EXTERNAL, TAINT, Cloud, findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.controller import warn_of_controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import INSTANCE_TYPE, is_external, provider_id, users_flag, users_provider_id
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host, grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def _cloud(situation: Situation) -> Cloud | None:

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, OBJECTS, PATCH_TARGETS, split_image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, OBJECTS, PATCH_TARGETS, split_image
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 SHOWN = 8
 # The first minor whose kubeadm takes patches for kube-proxy.

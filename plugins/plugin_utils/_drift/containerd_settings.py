@@ -9,12 +9,12 @@ import tomllib
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import CONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import CRI, IMAGES, RUNC, RUNTIME, FieldPath
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import CONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config as config
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import CRI, IMAGES, RUNC, RUNTIME, FieldPath
 
 INPUT = "cluster_containerd_config"
 SANDBOX = ((*CRI, "sandbox_image"), (*IMAGES, "pinned_images", "sandbox"))

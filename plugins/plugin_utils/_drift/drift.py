@@ -17,23 +17,23 @@ from typing import Any, Literal, NamedTuple
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import remembered_marks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, VARIABLES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, wording
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version, other_program
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.node_marks import CONTROL_PLANE_TAINT, is_passing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, timings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation import KUBELET_CONFIG
 
 Brings = Literal["upgrade", "reconfigure", "rotate_encryption_key"]
 # In the order in which a person runs them: an upgrade writes the cluster's own documents anew on each node, so what differs goes after it. API servers have

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import leaves
 
 KUBELET = "kubelet"
 # Where the ClusterConfiguration describes each static pod.

@@ -19,10 +19,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template, from_vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import kubeadm_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import KUBELET_CONFIGURATION
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import kubeadm_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.component_fields import KUBELET_CONFIGURATION
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DISCARD_SETTINGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import leaves
 
 HostEdit = tuple[str, Edit]
 LISTS = ("extraArgs", "extraVolumes", "extraEnvs")

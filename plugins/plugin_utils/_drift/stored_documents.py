@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_cluster
 
 DAMAGED = "damaged_documents"
 FROM_CONFIGURATION = ("endpoint", "name", "version", "dns_domain", "pod_subnets", "service_subnets")

@@ -9,9 +9,9 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import differs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import differs
 
 
 def control_plane_version(answer: Mapping[str, Any]) -> str | None:

@@ -5,7 +5,7 @@
 
 The fields of ClusterInputs, with its base classes, and of HostInputs are the one table of them; docs/reference/inputs.md is printed from it by
 
-    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page > docs/reference/inputs.md
+    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md
 """
 
 from __future__ import annotations
@@ -13,12 +13,11 @@ from __future__ import annotations
 from dataclasses import dataclass, fields
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY, KEY_SIZES, KMS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import IDENTITY, KEY_SIZES, KMS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import upload_inputs as upload_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import from_pairs, without_v
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import own_authorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import faults as containerd_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import canonical_taints, label_faults, provider_id_faults, taint_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile, upload_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import own_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import (
     _encrypted_resources,
     _encryption_keys,
@@ -47,6 +46,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option impo
     _expanded,
     option,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.component_fields import kube_proxy_faults, kubelet_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import NODE_CONFIGURATION
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import faults as field_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.software_inputs import SoftwareInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     DEFAULT_KUBERNETES_VERSION,
@@ -68,9 +71,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
     _word,
     _workers_at_once,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import kube_proxy_faults, kubelet_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import NODE_CONFIGURATION, faults as field_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.node_marks import canonical_taints, label_faults, provider_id_faults, taint_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import faults as containerd_faults
 
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(

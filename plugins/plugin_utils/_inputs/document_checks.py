@@ -14,26 +14,21 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import has_login
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, decoded
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, KEY_SIZES, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault, field_advice, shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import _LABEL, as_network, is_dns_name, is_numeric_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX, Check
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
-    _certificate_and_key,
-    _controller_path,
-    _names_or_addresses,
-    _url,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import KUBE_PROXY_CONFIGURATION, KUBELET_CONFIGURATION
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.component_fields import KUBE_PROXY_CONFIGURATION, KUBELET_CONFIGURATION
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import (
     CLUSTER_CONFIGURATION,
     NODE_CONFIGURATION,
     Elsewhere,
     Shape,
     of_document,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import _certificate_and_key, _controller_path, _names_or_addresses, _url
 
 
 @of_document(CLUSTER_CONFIGURATION)

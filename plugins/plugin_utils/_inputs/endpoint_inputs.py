@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import forwarded_ports as port_items
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import DEFAULT_NAME, ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import DEFAULT_NAME, ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding import forwarded_ports as port_items
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import MOVED, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     _advert,

@@ -11,8 +11,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import parse_url, url_list
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.gates import gate_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import _expanded, option
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.gates import gate_faults
 
 
 def _not_negative(value: int) -> Iterator[Fault]:

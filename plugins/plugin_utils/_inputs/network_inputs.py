@@ -8,14 +8,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.calico_manifest import BACKENDS, ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_checks import helm_version_faults, release_faults, source_faults, version_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import without_v
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import BACKENDS, ENCAPSULATIONS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import helm_version_faults, release_faults, source_faults, version_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import (
-    _workloads,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import _workloads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import RECONFIGURED_NODE, _expanded, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     _calico_registry,

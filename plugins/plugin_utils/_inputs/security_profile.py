@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import CLUSTER_INFO, HEALTH
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import CLUSTER_INFO, HEALTH
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import merged
 
 # Those of TLS 1.2 with forward secrecy and authenticated encryption, by the names that all components and the benchmark know. TLS 1.3 has no others.
 CIPHERS = tuple(

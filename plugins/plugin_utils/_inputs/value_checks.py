@@ -12,14 +12,14 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import masked
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network, as_address, as_network, is_dns_name, is_numeric_name, release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import Check
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import ADVICE_FOR_NEW_CLUSTERS, MINORS, advice_for_unsupported
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import ADVICE_FOR_NEW_CLUSTERS, MINORS, advice_for_unsupported
 
 KUBERNETES_MINORS = tuple(MINORS)
 DEFAULT_KUBERNETES_VERSION = "1.37.2"

@@ -7,16 +7,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, DEFAULT_TIMEOUT, ELECTION, GRACE, LEASE, ping_timeouts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import (
+    CONTROLLER_FLAGS,
+    DEFAULT_TIMEOUT,
+    ELECTION,
+    GRACE,
+    LEASE,
+    ping_timeouts,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.node_loss_inputs import LONGEST_BUDGET
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import Flags, seconds
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 INPUT = "cluster_node_loss_budget"
 # Of the controller in k8s.io/component-helpers/apimachinery/lease.

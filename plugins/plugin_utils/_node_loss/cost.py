@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 
 def _other_tolerations(cluster: Mapping[str, Any], usual: set[int]) -> str:

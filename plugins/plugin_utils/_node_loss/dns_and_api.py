@@ -14,19 +14,19 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reconciler import RECONCILER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import feature_gates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import flags_in
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 Values = Mapping[str, Any]
 DNS_INPUT, API_INPUT = "cluster_dns_on_every_node", "cluster_pods_use_endpoint"

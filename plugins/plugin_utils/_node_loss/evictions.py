@@ -13,8 +13,8 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DEFAULT_TOLERATION, TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.evictions import DIFFERENT, EXCLUDED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import DEFAULT_TOLERATION, TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import flags_in, toleration_of
 
 Values = Mapping[str, Any]

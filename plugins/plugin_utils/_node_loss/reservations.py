@@ -16,18 +16,18 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import RESOURCES, Load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import RESERVED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import KUBELET
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.new_defaults import switches_defaults_on
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.new_defaults import switches_defaults_on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_patches import KUBELET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.dns_and_api import dns_state
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 Resources = dict[str, dict[str, str]]
 

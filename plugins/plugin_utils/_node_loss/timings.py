@@ -12,9 +12,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import scalar
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import (
     CONTROLLER_FLAGS,
     DEFAULT_LEASE,
     DEFAULT_TIMEOUT,
@@ -27,9 +28,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
     TOLERATIONS,
     Heartbeats,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 Flags = Mapping[str, str]
 

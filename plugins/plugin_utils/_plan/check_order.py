@@ -8,18 +8,51 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_checks import check_calico, check_kube_proxy, check_pod_network, check_pools
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_checks import check_charts, check_pod_network_hosts, check_same_pod_network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.upload_checks import check_uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, of_each
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import etcd_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import (
-    check_changes,
-    check_new_version,
-    check_read_files,
-    check_version,
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.authority_checks import check_own_authorities, warn_of_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.name_constraints import check_name_constraints, check_renewed_names
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.controller import check_controller
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.nodes import check_nodes, warn_of_nodes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.change_checks import check_changes, check_new_version, check_read_files, check_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import endpoint_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.forwarding_checks import check_forwarding, warn_of_forwarding
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.membership import warn_of_backends
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.virtual_ips import check_second_address, check_unused_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import etcd_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology import is_wasteful
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import machine_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.address_checks import check_addresses, check_families, check_networks, check_room
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import check_firewall, warn_of_firewalls
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_checks import check_names, check_reached, check_systems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_warnings import _eviction_warnings, _input_warnings, check_variables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.control_plane_checks import (
+    check_files,
+    check_kubeadm_patches,
+    check_leases,
+    check_static_pods,
+    check_validity,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import check_damage, warn_of_damage
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.kubeconfig_checks import check_kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeconfig_checks import check_kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubelet_checks import (
+    check_component_configs,
+    check_feature_gates,
+    check_kernel_defaults,
+    check_kubelet_certificates,
+    check_kubelet_config,
+    check_marks,
+    check_removed_flags,
+)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.pod_security_checks import check_pod_security_file
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import procedure_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._metrics.metrics import warn_of_metrics
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node import new_nodes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.membership_checks import (
     check_clusters,
     check_first_init,
     check_members,
@@ -29,60 +62,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.mem
     check_there,
     check_unfinished,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import check_name_constraints, check_renewed_names
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import check_own_authorities, warn_of_authorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import encryption_checks, endpoint_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import check_addresses, check_families, check_networks, check_room
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.control_plane_checks import (
-    check_files,
-    check_kubeadm_patches,
-    check_leases,
-    check_static_pods,
-    check_validity,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import check_forwarding, warn_of_forwarding
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import _eviction_warnings, _input_warnings, check_variables
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import (
-    check_component_configs,
-    check_feature_gates,
-    check_kernel_defaults,
-    check_kubelet_certificates,
-    check_kubelet_config,
-    check_marks,
-    check_removed_flags,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.pod_network_checks import (
-    check_calico,
-    check_kube_proxy,
-    check_pod_network,
-    check_pools,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.pod_security_checks import check_pod_security_file
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import (
-    check_charts,
-    check_pod_network_hosts,
-    check_same_pod_network,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.upload_checks import check_uploads
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, machine_checks, new_nodes, package_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import (
-    OLDEST_CONTAINERD,
-    check_bundle,
-    check_containerd,
-    check_repository,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.stray_manifests import check_hidden_manifests, warn_of_manifests
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.virtual_ips import check_second_address, check_unused_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.controller import check_controller
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.nodes import check_nodes, warn_of_nodes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.membership import warn_of_backends
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.stray_manifests import check_hidden_manifests, warn_of_manifests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import (
     check_budget,
@@ -93,10 +73,20 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_c
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.reservations import check_reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import warn_of_nodes_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Aspect, Check, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Postponed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.table import check_states
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import warn_of_metrics
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import check_states
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.damage_checks import check_damage, warn_of_damage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation_checks import check_certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.software_checks import (
+    OLDEST_CONTAINERD,
+    check_bundle,
+    check_containerd,
+    check_repository,
+)
 
 # In the order of a message that has several.
 CHECKS: tuple[tuple[Aspect, Check], ...] = (

@@ -10,45 +10,48 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, cast
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file, ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import pod_network_chart
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import set_aside
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import left_off, protections, with_defaults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.containerd import preferred_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_checks, cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import expired_nodes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.kept import as_the_proxies_have_it
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.membership import updated_proxies
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import forwarding
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import View
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_plan import _balancer, _clients, _endpoint, _proxies
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.forwarding_checks import set_aside
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.kept import as_the_proxies_have_it
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.membership import updated_proxies
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.plan import forwarding
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.outside_clients import outside_server
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import dedicated, etcd_documents, etcd_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import host_needs, http_proxy, network_tests
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import Place, plan_firewall, plan_places
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.choices import left_off, protections, with_defaults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.containerd import preferred_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, installation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.outside_clients import outside_server
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents, kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_documents import Document
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import left_behind, obstacles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visit_plan import _drains, _lease, _notes, _todo, _visit
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._metrics.metrics import plan_metrics
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node import node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import reservations, timings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import etcd_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import WITHOUT_CLUSTER, checks_of, run_checks, warnings_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _endpoint, _proxies
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.package_plan import package_managers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
     Balancer,
     Charts,
@@ -61,21 +64,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
     ProxyPorts,
     Vrrp,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.visit_plan import _drains, _lease, _notes, _todo, _visit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import (
-    api_server_files,
-    encryption,
-    etcd_documents,
-    http_proxy,
-    kubeadm_documents,
-    pod_network_chart,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import plan_metrics
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Postponed, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation, look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import installation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.package_plan import package_managers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 PAUSE_TAGS = {number: row.pause for number, row in MINORS.items()}
 

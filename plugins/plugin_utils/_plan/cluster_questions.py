@@ -9,13 +9,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud import kubelets
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import wanted_modules
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import wanted_modules
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.node_files import external_etcd_files, named_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 # The inputs that count here.

@@ -8,12 +8,12 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import REMOVE, TAKEOVER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import REMOVE, TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 

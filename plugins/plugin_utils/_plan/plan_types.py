@@ -7,24 +7,24 @@ from __future__ import annotations
 
 from typing import Any, NotRequired, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import Layout
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.protection import Protection
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Mover
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, http_proxy
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import PlannedEncryption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, PlannedFirewall
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import KubeletCertificates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import PlannedMetrics
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import PlannedRestore
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.kubelet_certificates import KubeletCertificates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import PlannedEncryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Mover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.proxy_timings import ProxyTimings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import http_proxy, network_tests
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import Place, PlannedFirewall
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.protection import Protection
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_documents import Document
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import left_behind
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import Order
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._metrics.metrics import PlannedMetrics
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import PlannedLeaving
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.course import Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import Upgrade
 
 
 class Endpoint(TypedDict):

@@ -56,7 +56,7 @@ argument_specs:
       drill_timings:
         description: >-
           Timings that override those read from the proxies' configuration files, by the field names of the class C(Timings) in
-          C(plugin_utils/_model/failover.py).
+          C(plugin_utils/_endpoint/failover.py).
         type: dict
         default: {}
       drill_faults:

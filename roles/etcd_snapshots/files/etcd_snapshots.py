@@ -14,20 +14,20 @@ import sys
 import time
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, retrying
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, NoRoomError, SnapshotError, fetch, surplus
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import TIME, NoRoomError, SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import (
     is_same_cluster,
     replaced,
     require_room_for_pods,
     require_usable,
     thinned,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_directories
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_directories
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_gateway import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too (cmd/kubeadm/app/phases/etcd/local.go).
 ENDPOINT = "https://127.0.0.1:2379"

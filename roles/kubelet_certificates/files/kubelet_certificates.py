@@ -27,7 +27,7 @@ from typing import Any, Iterable, Mapping
 sys.path.insert(0, str(Path(__file__).with_name("kubelet-certificates")))
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, connection_to  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names, read_request  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, alternative_names, read_request  # noqa: E402
 
 SIGNER = "kubernetes.io/kubelet-serving"
 REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"

@@ -17,8 +17,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.lab.bundle import upstream
 from ansible_collections.quorum.kubeadm.lab.bundle.versions import RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import checks, programs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 RELEASE = RELEASES["1.37.2"]
 

@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import procedure_report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes import procedure_report
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.tests.long.harness import checks, combinations, kills, printed_commands, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import proxy_daemons
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import proxy_daemons
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 

@@ -19,8 +19,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.renewer import OUT_OF_SERVICE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import health_requests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.renewer import OUT_OF_SERVICE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import health_requests
 
 from .test_timings import program_of
 

@@ -15,8 +15,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_timings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import SET_BY, Timings, worst_cases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import SET_BY, Timings, worst_cases
 
 ROLES = Path(__file__).parents[3] / "roles"
 MODEL = asdict(Timings())

@@ -12,14 +12,14 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, condition
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import check_not_selected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import OWNER, Place, create, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import stays_for
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import check_not_selected
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import OWNER, Place, create, request
 
 NAME = "quorum-drill-pods"
 PART, SERVICE = "quorum.kubeadm/part", "quorum.kubeadm/service"

@@ -9,12 +9,12 @@ import fcntl
 import re
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.database_pages import MALFORMED, Pages
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
 
 UNIT = "containerd.service"
 # Seconds until a containerd that was stopped has closed the file.

@@ -11,13 +11,12 @@ import re
 from pathlib import Path
 from typing import Iterable, Iterator, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY as SNAPSHOTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY as SNAPSHOTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import POD_LOGS, STORED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import apt_sources, package_proxy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import apt_sources, package_proxy, registries
 
 # Of the others, only lines are the collection's.
 PLACES = [path.lstrip("/") for row in STORED["owner"] if row.secret for path in row.paths.split() if path.lstrip("/").startswith("var/")]

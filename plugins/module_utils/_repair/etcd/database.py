@@ -18,11 +18,11 @@ from itertools import islice
 from pathlib import Path
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.database_pages import MALFORMED, Pages
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import ATTEMPTS, SnapshotError, revision
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import ATTEMPTS, SnapshotError, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import by_hash
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import by_hash
 
 ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
 # Every cluster that kubeadm has made has one of these.

@@ -15,9 +15,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import connected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_gateway import connected
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, located
 
 DEFAULT_QUOTA = 2 * 2**30
 

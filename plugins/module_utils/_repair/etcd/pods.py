@@ -21,9 +21,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import flag, image, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import crictl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import flag, image, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import crictl
 
 CLIENTS = (KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER)
 # An application may run the same programs. These flags tell ours.

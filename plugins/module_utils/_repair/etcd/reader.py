@@ -19,8 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, UNFINISHED_MARK
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, UNFINISHED_MARK
 
 # A member says this also if the peer is the one that is wrong.
 DISAGREES = "found data inconsistency with peers"
@@ -113,7 +113,7 @@ def _asked(own: member.Local, root: Path, thorough: bool) -> dict[str, Any]:
 
 
 def read(root: Path, thorough: bool) -> dict[str, Any] | None:
-    """Return the fields of `Seen` in plugin_utils/_causes/etcd; None without a usable manifest, and while kubeadm has not finished with the host."""
+    """Return the fields of `Seen` in plugin_utils/_repair/etcd; None without a usable manifest, and while kubeadm has not finished with the host."""
     if thorough and not any((root / path).exists() for path in (ETCD_MANIFEST, f"{ETCD_DATA}/member", etcd.CLIENT_CERTIFICATE, KUBELET_KUBECONFIG)):
         return {"absent": True}
     own = member.local(root)

@@ -15,17 +15,18 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, etcdutl, joining
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcdutl, joining
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, flag, image
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, KUBE_APISERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member, pods, reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, flag, image
 
 PAUSE = 0.3
 # Seconds for a change of the members.

@@ -9,12 +9,12 @@ import contextlib
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import certificates_dir
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import certificates_dir
 
 # Seconds for all snapshots. The newest come first, and a restore verifies its snapshot in any case.
 PATIENCE = 30

@@ -14,12 +14,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member, pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.settings import with_flags
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST
 
 # Above this share of the quota, the alarm would be back at once.
 FULL = 0.95

@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Iterator, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import key_pairs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, PKI, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import AUTHORITIES, LEAVES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, PKI, located
 
 TOKENS = "var/lib/kubelet/pods/*/volumes/kubernetes.io~projected/*/token"
 

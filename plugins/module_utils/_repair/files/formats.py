@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_parser
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded
 
 MISSING, EMPTY, BINARY, INCOMPLETE = "is missing", "is empty", "contains binary data", "is cut short or malformed"
 NOT_TEXT = re.compile("[\0-\x08\x0e-\x1f\ufffd]")

@@ -11,17 +11,18 @@ from pathlib import Path
 from typing import Callable, Iterable, Literal, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED, SIGNED_BY_CLUSTER, requests_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import key_pairs, verification
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import CHAIN, serving_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubelet_serving import SELF_SIGNED, SIGNED_BY_CLUSTER, requests_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import is_dedicated
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import actual_membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER, manifest_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs, verification
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, served_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, kept_files, node_state
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, serving_authority
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_kubelet_setup
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, KUBERNETES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_kubelet_setup
 
 KUBELET, KUBELET_CONF = "kubelet", "kubelet.conf"
 EXPIRED, MISMATCHED, FOREIGN = verification.EXPIRED, verification.MISMATCHED, verification.FOREIGN

@@ -21,25 +21,28 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import recorded_servers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing, key_pairs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import serving_authority, with_signer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.constraints import certificates_in, forbidden
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.verification import EARLY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, encryption_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import recorded_servers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing, kubeadm_render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import GENERATED, KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import usual_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import certificates_in, forbidden
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import archived, formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, encryption_keys, node_state
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority, with_signer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation
 
 DATABASE = "member/snap/db"
 # Where kubeadm takes further names of a certificate from.

@@ -16,11 +16,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD, KUBE_APISERVER, NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, PENDING
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
 
 # Seconds. A kubelet whose API server waits for etcd needs two minutes to start that etcd (see kubelet_server).
 STARTS = static_pods.RESTARTING

@@ -14,9 +14,9 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import usual_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBERNETES, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, KUBE_APISERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, flag
 
 KUBECONFIGS = ("admin.conf", "kubelet.conf", "controller-manager.conf", "scheduler.conf")
 

@@ -12,16 +12,15 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import NODE_DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import NODE_DNS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, der_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import single_attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import CLIENT, administrators_context
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import single_attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     CA_KEY,
     KUBELET_FILES,
     MANIFESTS,
@@ -30,6 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     located,
     read_api_server,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 
 # Seconds for all requests together.
 QUICK, THOROUGH = 3.0, 20.0

@@ -14,23 +14,24 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import addons
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory_files import in_memory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import addons, cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.issuing import with_all_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import with_all_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described, documents, render_shared
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CA_CERTIFICATE, CA_KEY, SUPER_ADMIN_KUBECONFIG, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, CA_KEY, SUPER_ADMIN_KUBECONFIG, located
 
 IN_SYSTEM = f"--namespace={known.SYSTEM}"
 PAUSE = 1.0

@@ -11,14 +11,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import KUBESPRAY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS, STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import KUBESPRAY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import warn_of_siblings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.authority_checks import warn_of_siblings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import authorities_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import (
     discovery,
     documents,

@@ -9,15 +9,15 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import UNKNOWN, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import NEWEST, OLDEST
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import OTHER_KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import NEWEST, OLDEST
 
 NAME_ONE = "name a control plane of a kubeadm cluster after -i"
 

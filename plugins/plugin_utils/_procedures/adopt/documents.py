@@ -11,21 +11,21 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, remembered_marks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import TOLERATIONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PATCHES, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, PATCHES, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import FieldPath, leaves, nested
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import PATHS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents, kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, evictions, reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, RefusedAdoption, mapping
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, kubeadm_documents
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import FieldPath, leaves, nested
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 
 # The inputs for the documents that API servers read, by the flag that names the file.
 API_SERVER_INPUTS = {

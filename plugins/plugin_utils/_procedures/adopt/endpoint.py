@@ -10,17 +10,17 @@ import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import own_addresses
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import haproxy_places, virtual_addresses
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import haproxy_places, virtual_addresses
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_facts import own_addresses
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY, HAPROXY_CERTIFICATES, HEALTH_REPORTER, HOSTS, KEEPALIVED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MANIFESTS, STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import HAPROXY, HAPROXY_CERTIFICATES, HEALTH_REPORTER, HOSTS, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_failover
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_checks import check_failover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
 
 # What the role haproxy adds to the timeout of its first check where a health reporter answers it, in milliseconds.

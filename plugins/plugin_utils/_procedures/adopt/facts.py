@@ -11,19 +11,19 @@ from dataclasses import dataclass, field, fields
 from functools import cached_property
 from typing import Any, Literal
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import File
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import File
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation import KUBELET_CONFIG
 
 INPUTS = {definition.name: definition for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 Verdict = Literal["described", "stays", "unmanaged"]

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import haproxy_places
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import haproxy_places
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import HAPROXY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts
 
 SUBJECT = "forwarded ports"

@@ -11,23 +11,23 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL, PROVIDER_ID
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import EXTERNAL, PROVIDER_ID
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, without_secrets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import COMPONENTS, named_files, read_by_flags
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.controller import ELSEWHERE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import INSTANCE_TYPE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, drift, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, SECTIONS, Edit, edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_settings import HostEdit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import node_marks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves, nested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.node_files import COMPONENTS, named_files, read_by_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node import node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.documents import set_accepted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import leaves, nested
 
 # The flags whose files hold no secret, unless there is a private key in them.
 PUBLIC_FILES = re.compile(r"audit-policy-file|.*ca-file|(authentication|authorization|admission-control)-config(-file)?|config")

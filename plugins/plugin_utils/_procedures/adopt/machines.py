@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import (
     METRICS_NETWORKS,
     MODULES,
     RENEWAL_SETTINGS,
@@ -20,9 +20,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_fil
     SYSCTLS,
     UPLOAD_SETTINGS,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import network_modules
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import plan_firewall
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import network_modules
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, mapping
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import plan_firewall
 
 # What the role node sets by itself: on every node, and with br_netfilter.
 FORWARDING, BRIDGED = ("net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding"), ("net.bridge.bridge-nf-call-iptables", "net.bridge.bridge-nf-call-ip6tables")

@@ -13,9 +13,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import logged_in, login_of, with_login, without_login
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import parse_logins
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import (
     APT_LOGINS,
     CONTAINERD_UNIT,
     HTTP_PROXY,
@@ -24,13 +23,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_fil
     POD_NETWORKS,
     REPOSITORIES,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import parse_logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.containerd_settings import OF_THE_ROLE, SANDBOX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest, containerd_config
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import CALICO_MODULES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import installer, program_paths
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import http_proxy
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import CALICO_MODULES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import http_proxy
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation import installer, program_paths
 
 CALICO_REGISTRIES = ("quay.io/calico", "docker.io/calico", "calico")
 # As the role containerd writes it, for APT and for DNF.

@@ -19,21 +19,21 @@ from urllib.parse import urljoin, urlsplit
 import yaml
 from ansible.utils.vars import merge_hash
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.client import Helm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import Wanted, same_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import login_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import pod_network_chart, release_output
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_checks import normalized
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import TEXT_LOADER, yaml_excess
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, WrongChecksum, mirrored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Transient
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import TRANSIENT, at_url
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import pod_network_chart, release_output
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
 
 
 def releases(situation: Situation) -> list[dict[str, Any]]:

@@ -10,15 +10,15 @@ import re
 import shutil
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.packages import fetching as packages
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import _images
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching as packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import cache_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 
 PUSH = "bundle_push"
 OVERWRITE = "bundle_overwrite"

@@ -19,14 +19,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import coredns_advice
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import coredns_advice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import CHUNK, is_excluded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Transient
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import ELSEWHERE, Remote, Skopeo, remotes, split
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import OMITTED, Held, Store, short_hash
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 BLOBS = "blobs/sha256"

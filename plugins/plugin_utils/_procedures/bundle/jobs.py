@@ -15,8 +15,8 @@ from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack, contextmanager
 from typing import Any, TypeVar
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 
 T = TypeVar("T")

@@ -16,20 +16,22 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest, chart_source, manifest_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_checks import is_path, is_remote
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_path, is_remote
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item, image_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.packages import fetching as packages
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching as packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import OVERWRITE, PUSH, REFRESH, TEST_IMAGE, VERIFY_IMAGE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, is_excluded, public
@@ -39,10 +41,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import ELSEWHERE, Skopeo, split
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.sharing import User
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store, short_hash
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, chart_source, manifest_source
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, image_name
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import with_logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import with_logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 Contents = dict[tuple[str, str], list[Held]]
 # These keep the link busy while kubeadm names its images and skopeo looks them up.

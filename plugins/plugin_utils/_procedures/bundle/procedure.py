@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import check_variables
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_warnings import check_variables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import (
     OVERWRITE,
     PUSH,

@@ -13,12 +13,12 @@ from functools import partial
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import CHUNK, Downloads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store, short_hash
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 CONTAINERD = "2.3.7"
 RUNC = "1.4.3"

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
 
 RECORD = "inventories.json"
 

@@ -23,11 +23,11 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError, read_sums, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import SUMS, BundleError, read_sums, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents, bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import sharing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 OMITTED = "omitted/"
 LOCK_SECONDS = 3600

@@ -11,13 +11,13 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import SHUTDOWN_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import SHUTDOWN_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import api_server_names
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_documents import SHUTDOWN_DELAY, WATCH_TERMINATION, cluster_configuration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Daemons
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Endpoints, use
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import SHUTDOWN_DELAY, WATCH_TERMINATION, cluster_configuration
 
 KEEP_OLD = "keep_old_endpoint"
 OUR_FLAGS = dict(zip(SHUTDOWN_FLAGS, (SHUTDOWN_DELAY, WATCH_TERMINATION)))

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import API
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import check_own_names
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import endpoint_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.machine_checks import check_own_names
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD, Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import use
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 from functools import cached_property
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED, REPORTER, Daemon
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import HAPROXY, KEEPALIVED, REPORTER, Daemon
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Endpoints, use
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 
 
 class Running(NamedTuple):

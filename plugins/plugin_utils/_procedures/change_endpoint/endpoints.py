@@ -9,16 +9,16 @@ from collections.abc import Iterable
 from functools import cached_property
 from typing import NamedTuple, cast
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse, Record
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import References
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import EndpointUse, Record
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.references import References
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_chart import follows_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View, split_endpoint
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import follows_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import View, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 class Server(NamedTuple):

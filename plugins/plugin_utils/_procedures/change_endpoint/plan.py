@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import Opening
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_chart import follows_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import old_endpoint_openings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Server, use
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import old_endpoint_openings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import follows_endpoint
 
 
 def todo(situation: Situation) -> list[str]:

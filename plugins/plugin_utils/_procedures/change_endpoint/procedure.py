@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint import checks, plan, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD
 

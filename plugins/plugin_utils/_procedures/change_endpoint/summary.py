@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import BACKUPS, DIRECTORY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import BACKUPS, DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.outside_clients import outside_server
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.outside_clients import outside_server
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD, Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.timing import is_due
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubelet_serving import SELF_SIGNED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.timing import is_due
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def check_no_renewal_due(situation: Situation) -> Iterator[Problem]:

@@ -11,8 +11,8 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def _hosts(situation: Situation) -> list[Host]:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill import checks, foreign_proxies
 
 DRILL_WORDS = (

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 ABOVE = "etcd_defragment_above"
 # MiB. A member is away for seconds, so it has to be worth it.

@@ -12,11 +12,11 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER, EXPORTER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._metrics.metrics import metrics_ports
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring.dashboard import dashboard
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import metrics_ports
 
 RULES_SOURCE = Path(__file__).resolve().parents[4] / "roles/metrics/files/rules.yml"
 HEADER = "# Written by quorum.kubeadm.monitoring: changes made here are overwritten.\n"

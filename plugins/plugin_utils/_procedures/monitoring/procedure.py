@@ -13,9 +13,9 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring import files
 
 OUTPUT, RELEASE = "monitoring_output", "monitoring_release"

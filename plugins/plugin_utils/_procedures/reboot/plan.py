@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_controller
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.left_behind import limit_without
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_controller
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def todo(situation: Situation) -> list[str]:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DRAIN_WORDS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot import plan
 
 REBOOT = Procedure(

@@ -8,17 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ISSUER_FLAG, token_issuers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ISSUER_FLAG, token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import Edit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
 
 IGNORE_CHANGED_ANSWERS = "ignore_changed_answers"
 

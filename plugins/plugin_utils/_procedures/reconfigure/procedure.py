@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.change_checks import check_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import token_issuers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import reservations, timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import (
     DISCARD_SETTINGS,
     DRAIN_WORDS,
     IGNORE_ADMISSION,
@@ -15,11 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     WALKS,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import reservations, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.summary import summary
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import token_issuers
 
 RECONFIGURE = Procedure(
     name="reconfigure",

@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_FILES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import component_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.kubelet_certificates import kubelet_certificates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import Reconfiguration
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import token_issuers
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 
 SHOWN = 6
 

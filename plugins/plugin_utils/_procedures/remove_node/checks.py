@@ -10,14 +10,14 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve, name_in_files
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.copies import Records
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.services import foreign_service
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts, floating_hosts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import lineage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_hosts import endpoint_hosts, floating_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import dedicated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.identity.copies import Records
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.identity.services import foreign_service
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host, may_serve, name_in_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import removal
 
 

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import (
     DRAIN_WORDS,
     IGNORE_ADMISSION,
     REMOVE,

@@ -9,12 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import majority
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import PlannedLeaving
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host, is_place_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 class Rest(NamedTuple):

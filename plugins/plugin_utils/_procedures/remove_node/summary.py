@@ -9,14 +9,14 @@ from collections.abc import Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import HANDED_OVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import tolerated_failures
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.volume_checks import only_on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology import tolerated_failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.removal import in_order, rests
 
 CLEAN_LATER = "To clean it later, put it into the inventory, and run this again"

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import AUTHORITIES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import AUTHORITIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import expiry_advice
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import expiry_advice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def check_authorities(situation: Situation) -> Iterator[Problem]:

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SIGNED_BY_CLUSTER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubelet_serving import SIGNED_BY_CLUSTER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import (
     ETCD_CLIENT,
     KUBELET_CLIENT,
     KUBELET_SERVER,
@@ -14,10 +14,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     Certificate,
     is_due,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.expired_nodes import _members, expired
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.expired_nodes import _members, expired
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def _is_renewed(certificate: Certificate, situation: Situation) -> bool:

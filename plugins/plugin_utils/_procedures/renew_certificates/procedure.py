@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import STOP_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates import checks, plan, summary
 
 RENEW_CERTIFICATES = Procedure(

@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import time_left
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import time_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.expired_nodes import _members, expired
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.expired_nodes import _members, expired
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates.plan import due, renewable, todo
 
 SHOWN_CERTIFICATES = 3

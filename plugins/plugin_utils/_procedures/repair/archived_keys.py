@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import Offer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import ARCHIVE, IDENTITY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.files import ARCHIVE, IDENTITY
 
 
 def offer(path: str, opened: Callable[[], Archive], names: Sequence[str], cas: Collection[str]) -> Offer:

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
 
 def gathered(plan: Mapping[str, Any], cluster: Mapping[str, Any], variables: Mapping[str, Any], of_host: Callable[[str], tuple[Any, Any]]) -> Facts:

@@ -11,10 +11,10 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF, POWER_OFF, workers
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, of_situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import COMMAND, IS_OFF, POWER_OFF, workers
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, of_situation
 
 
 def without_command(request: Request) -> Request:

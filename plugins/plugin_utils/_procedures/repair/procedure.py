@@ -10,17 +10,17 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF, POWER_OFF
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import DISCARD
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation, planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import ARCHIVE, IDENTITY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.lost_keys import DELETE, surveyor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_there
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.membership_checks import check_there
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.power_off import check_named, without_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import CONFIRM, SURVIVOR, WAIT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import COMMAND, IS_OFF, POWER_OFF
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.quorum import DISCARD
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.files import ARCHIVE, IDENTITY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.lost_keys import DELETE, surveyor
 
 
 def check_consents(situation: Situation) -> Iterator[Problem]:

@@ -11,11 +11,11 @@ from dataclasses import asdict, dataclass, field
 from typing import Any, Literal, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import lost_keys
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR, RUNNING, dead_runs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank, Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import described, headline
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair import lost_keys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.activity import KILLED_REPAIR, RUNNING, dead_runs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.text import described, headline
 
 CONFIRM, SURVIVOR, WAIT = "repair", "repair_survivor", "repair_wait"
 DEFAULT_WAIT = 180

@@ -9,11 +9,11 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import identities, lineage
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.identity.services import foreign_service
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import identities, lineage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.volume_checks import only_on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.identity.services import foreign_service
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def _volumes(situation: Situation) -> list[str]:

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.api_server_files import AUDIT_LOGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.summary import kept_software
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
 
 
 def closing(situation: Situation) -> list[str]:

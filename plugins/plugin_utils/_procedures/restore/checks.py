@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import DATABASE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.sources import restore_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts, floating_hosts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_hosts import endpoint_hosts, floating_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import rotations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.sources import restore_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
 
 def database_of(situation: Situation, host: str) -> str:

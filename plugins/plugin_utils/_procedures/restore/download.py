@@ -11,15 +11,15 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3, destination_at
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX, archives, short_hash
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import S3, destination_at
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import SUFFIX, archives, short_hash
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import age
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.upload_inputs import destination_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.upload_checks import destination_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import rotations
 
 NEWEST = ("newest", "latest")

@@ -11,9 +11,9 @@ from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, YES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DISCARD_SETTINGS, YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
 
 # Among the facts of such a host, to tell it from one whose runtime the inventory leaves alone.
 LEFT_ALONE = "containerd_left_alone"

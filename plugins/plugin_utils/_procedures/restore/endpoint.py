@@ -9,14 +9,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import SHUTDOWN_FLAGS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import SHUTDOWN_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import name_for, used_by
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.endpoint_name import name_for, used_by
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 Endpoint = tuple[str, int]
 

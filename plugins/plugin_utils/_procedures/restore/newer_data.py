@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import seen_in
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import databases, survivors
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd import sources
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.members import seen_in
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.quorum import databases, survivors
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts
 
 
 def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:

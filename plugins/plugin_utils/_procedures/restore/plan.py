@@ -10,16 +10,16 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, cast
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster, is_only_borrowed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Cluster, is_only_borrowed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import provider_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import NO_ETCD
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES, ControllerFiles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import NO_ETCD
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES, ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, endpoint, resuming, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (

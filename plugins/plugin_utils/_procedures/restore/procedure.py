@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_outside_etcd, check_registered
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.encryption_checks import check_snapshot_keys
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_nodes_serve, check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, TAKEOVER, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption_checks import check_snapshot_keys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_nodes_serve, check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.membership_checks import check_outside_etcd, check_registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DISCARD_SETTINGS, TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import checks, download, plan, summary
 
 RESTORE = Procedure(

@@ -13,23 +13,23 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import SECRETS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import FoundSnapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import S3
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import SECRETS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import first_certificate, public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import CHAIN, RESTORED, history, missing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, encryption_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP, least_bump
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate, public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, encryption_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA, PKI
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import CHAIN, RESTORED, history, missing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CA_CERTIFICATE, ETCD_CA, PKI
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_shapes import CLUSTER_SHAPE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot, commands_to_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, Cipher, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.archive_shapes import CLUSTER_SHAPE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot, commands_to_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node
 
 TIME = "%Y-%m-%d %H:%M UTC"
 # Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import Record, has_no_hash
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import Record, has_no_hash
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
 
 
 def _named(request: Request) -> str:

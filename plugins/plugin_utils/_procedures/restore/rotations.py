@@ -9,13 +9,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import KeyHistory
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import KeyHistory
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Node, Request
 
 
 def related(request: Request, snapshot: Snapshot | None, hashes: Iterable[str | None], authority: str = "cluster") -> list[KeyHistory]:

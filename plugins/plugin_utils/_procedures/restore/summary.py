@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.replaced_node import KEPT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import DATABASE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Restoration, Snapshot
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host, grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, endpoint, newer_data, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.checks import database_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost, restored_from
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
 
 def _owners_manifests(host: Host) -> str:

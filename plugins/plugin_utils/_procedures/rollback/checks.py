@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import COMPONENTS, minor, older
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import COMPONENTS, minor, older
 
 
 def _releases(situation: Situation) -> list[str]:

@@ -7,10 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import COMPONENTS, NodeVersions, Upgrade, Visit, control_plane_version, minor, older
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import _drained
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import (
+    COMPONENTS,
+    NodeVersions,
+    Upgrade,
+    Visit,
+    control_plane_version,
+    minor,
+    older,
+)
 
 
 def _is_ahead(wanted: str, *versions: str | None) -> bool:

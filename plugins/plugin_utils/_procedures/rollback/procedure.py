@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import (
     DISCARD_SETTINGS,
     DRAIN_WORDS,
     IGNORE_ADMISSION,
@@ -19,14 +19,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     ControllerFiles,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rollback import checks, patch, trial
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks as upgrade_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import plan as upgrade_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import was_interrupted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 
 
 def _variant(situation: Situation) -> Procedure:

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import older
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import planned_trial, without_kubeadm
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import older
 
 
 def todo(situation: Situation) -> list[str]:

@@ -7,19 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden, with_issuers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_foreign, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, is_before
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES, CLUSTER, ETCD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.constraints import forbidden, with_issuers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import is_foreign, public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, is_before
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import all_names
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import unusable
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import own_authorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation as state
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, pins
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation as state
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.authority_checks import unusable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import authorities_of, pins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.name_constraints import all_names
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import own_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import (
     COMMAND,
     FINISH,
     IGNORE_DEPENDENTS,
@@ -28,9 +27,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     ROTATE,
     titles,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import was_removed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_on
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.old_endpoint import kept_on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.left_behind import limit_without
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import was_removed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import (
     CATCH_UP,
     NOTHING,

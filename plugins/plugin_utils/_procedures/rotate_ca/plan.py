@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, Rotation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation as state
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import IGNORE_DEPENDENTS, RESTART_PODS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import CLUSTER, Rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.progress import DISTRUST, ISSUE, SERVE, TRUST
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation as state
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import authorities_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import IGNORE_DEPENDENTS, RESTART_PODS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import CATCH_UP, WAIT, Step, behind, next_step, trusted
 
 

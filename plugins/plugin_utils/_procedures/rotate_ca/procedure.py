@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import FINISH, IGNORE_DEPENDENTS, RESTART_PODS, REVERT, ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import FINISH, IGNORE_DEPENDENTS, RESTART_PODS, REVERT, ROTATE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import (
     EVICT_UNMANAGED,
     FAIL_JOBS,
     IGNORE_ADMISSION,
@@ -19,8 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     ControllerFiles,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates.checks import signs_too_early
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca import checks, plan, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import CATCH_UP, REVIVE, next_step

@@ -9,14 +9,14 @@ import re
 from datetime import timedelta
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import BEFORE, DISTRUST, ISSUE, SERVE, STAGES, TRUST, is_before
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD, Rotation, turned_back
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation as state
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import FINISH, NAMES, REVERT, ROTATE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES, CLUSTER, ETCD, Rotation, turned_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import is_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.progress import BEFORE, DISTRUST, ISSUE, SERVE, STAGES, TRUST, is_before
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation as state
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import authorities_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import FINISH, NAMES, REVERT, ROTATE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 # Beside the stages: between the second and the last one, after an expiry, for workers that have missed a rotation, and without work.
 WAIT, REVIVE, CATCH_UP, NOTHING = "wait", "revive", "catch_up", "nothing"

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import is_due
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, TRUST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD, SERVICE_ACCOUNT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES, CLUSTER, ETCD, SERVICE_ACCOUNT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import common_name, validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import is_due
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.progress import DISTRUST, ISSUE, TRUST
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import own_authorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, pins
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import authorities_of, pins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import own_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.rotation import (
     COMMAND,
     FINISH,
     NAMES,
@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     is_irreversible,
     titles,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import CATCH_UP, NOTHING, REVIVE, WAIT, Step, next_step
 
 

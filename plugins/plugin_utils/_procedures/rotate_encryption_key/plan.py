@@ -5,11 +5,20 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, IDENTITY, KMS, by_mark, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, IDENTITY, KMS, by_mark, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import (
+    _of,
+    _resources,
+    described,
+    erased_members,
+    is_held,
+    said,
+    there,
+    united,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, erased_members, is_held, said, there, united
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 NAME = "rotate_encryption_key"
 REWRITE = "encryption_rewrite"

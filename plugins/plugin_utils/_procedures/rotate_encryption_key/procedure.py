@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import erased_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key import checks, plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import erased_members
 
 ROTATE_ENCRYPTION_KEY = Procedure(
     name=plan.NAME,

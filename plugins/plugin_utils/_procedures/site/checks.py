@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import warn_of_abandoned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import only_ahead
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.volume_checks import warn_of_abandoned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import dead_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import only_ahead
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MARKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MARKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud import controller
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import trial
 
 

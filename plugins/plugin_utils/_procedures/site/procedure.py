@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.volume_checks import ABANDON_VOLUMES, check_abandoned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import checks, losses, plan, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import trial
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, verb
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import new_nodes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import plan as forwarding
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding import plan as forwarding
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_left
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node import new_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.course import what_is_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
 def _evictions(situation: Situation) -> list[tuple[list[str], str]]:

@@ -9,13 +9,13 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import description_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import warn_of_restore
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_controller
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_controller
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import NO
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation_checks import warn_of_restore
 
 # What Docker and Podman put into a container, and what systemd, Kubernetes and AWX put into its environment.
 CONTAINER_FILES = (Path("/.dockerenv"), Path("/run/.containerenv"))

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
 
 SNAPSHOT = Procedure(

@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import unwritable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeconfig import unwritable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.redaction import Redactor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import NUMBERS, OUTPUT

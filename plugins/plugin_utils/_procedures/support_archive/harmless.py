@@ -8,8 +8,8 @@ from __future__ import annotations
 import functools
 import re
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_output import SECRET_NAME
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_output import SECRET_NAME
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import tables
 
 _ALSO_SECRET = re.compile(
     r"(?:(?:^|[-_.])(?:pass|auth|authorization|cookie)|[-_]pwd|key-data|access_key_id|(?:certificate|encryption)[-_]?key)$", re.IGNORECASE

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import described
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import NUMBERS, OUTPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.text import described
 
 SUPPORT_ARCHIVE = Procedure(
     name="support_archive",

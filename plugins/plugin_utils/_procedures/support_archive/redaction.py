@@ -15,8 +15,8 @@ from urllib.parse import quote
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_reader import replace
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_output import _forms
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.harmless import is_harmless_flag, names_secret
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_output import _forms
 
 REDACTED = "<redacted>"
 # So many characters identify a secret. A shorter one is matched only as a whole word.

@@ -9,12 +9,13 @@ import glob
 import os
 import re
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import SUMS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, package_repository
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import with_logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import with_logins
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 
 def _in_bundles(situation: Situation, number: int) -> set[str]:

@@ -9,22 +9,22 @@ from collections.abc import Iterator
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import drain_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import machine_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import component_flags, feature_gates, tables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_documents import ADDON_PHASES_SINCE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DESPITE_BUDGETS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step, trial
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import ADDON_PHASES_SINCE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, feature_gates, tables
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
 
 OLDEST_CALICO = {minor: row.oldest_calico for minor, row in MINORS.items()}
 # What kubeadm-config may hold of earlier versions: the first minor that refuses it, the text, what it is, and what to do.

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import ETCD, EtcdStep, Upgrade, etcd_release, minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import ETCD, EtcdStep, Upgrade, etcd_release, minor
 
 
 class Bundled(NamedTuple):

@@ -9,14 +9,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import installation_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import check_packages
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import check_bundle, check_containerd
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Check
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubelet_checks import check_removed_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Check
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import installation_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.package_checks import check_packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.software_checks import check_bundle, check_containerd
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import Upgrade
 
 
 def _check_installations(situation: Situation) -> Iterator[Problem]:

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import asks_reporters, what_to_change
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KEPT_PROGRAMS, has_existing_programs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, control_plane_version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.balancer import asks_reporters, what_to_change
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation import KEPT_PROGRAMS, has_existing_programs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import Upgrade, control_plane_version
 
 
 def next_step(situation: Situation) -> Upgrade | None:

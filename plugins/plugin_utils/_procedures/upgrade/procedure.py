@@ -7,10 +7,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.version import warn_of_upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.version import warn_of_upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubelet_checks import check_removed_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import (
     DESPITE_BUDGETS,
     DISCARD_SETTINGS,
     DRAIN_WORDS,
@@ -22,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     Procedure,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan, removed_features, trial
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.machine import APART
 
 UPGRADE: Procedure = Procedure(
     name="upgrade",

@@ -12,10 +12,10 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, STATIC_POD
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS, STATIC_POD
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 SHOWN = 20
 

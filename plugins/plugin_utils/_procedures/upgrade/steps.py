@@ -9,7 +9,9 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.etcd_step import raised
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import (
     NodeVersions,
     Upgrade,
     Visit,
@@ -19,8 +21,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade impo
     minor,
     older,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.etcd_step import raised
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 # By the target's minor: a minor of etcd, and the oldest release of it that may be there.
 OLDEST_ETCD = {number: row.oldest_etcd for number, row in MINORS.items() if row.oldest_etcd}

@@ -9,14 +9,14 @@ import difflib
 from collections.abc import Iterator, Sequence
 from typing import Any, Literal, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.emulation import COMPONENTS, CONFLICTING_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.emulation import COMPONENTS, CONFLICTING_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import WAYS_OUT, trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import WAYS_OUT, trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import Upgrade, minor
 
 WORD = "upgrade_trial"
 

@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import FOLLOWED, IGNORED, NEEDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.balancer import CHANGE_CHECK, REPORTER_CHECK
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.balancer import CHANGE_CHECK, REPORTER_CHECK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import BALANCER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, _listed, _several
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import described
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import Cause
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.text import described
 
 
 def _cause_of(check: Check, causes: Sequence[Cause]) -> Cause | None:

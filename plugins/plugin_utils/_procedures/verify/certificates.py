@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import (
     AUTHORITIES,
     ETCD_CLIENT,
     ISSUER,
@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     time_left,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
 # In place of the days that a certificate is still valid.

@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_fil
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_only_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding import findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _several, _together
 
 # Seconds.

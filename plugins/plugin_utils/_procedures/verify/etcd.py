@@ -9,10 +9,10 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import has_timer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import has_timer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ZONE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import BACKUPS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE, is_off
 

@@ -10,7 +10,7 @@ from datetime import datetime
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Drift
 

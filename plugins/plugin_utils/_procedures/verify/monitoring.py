@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import OFF_SITE, RENEWAL
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import OFF_SITE, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _together
 
 # As in the alert QuorumSnapshotTooOld.

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import TAINT, findings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import TAINT, findings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
     BELOW,
@@ -26,7 +27,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _rows,
     _together,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import said
 
 PROTECTED = "Every protection is on"
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"

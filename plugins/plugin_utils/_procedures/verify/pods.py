@@ -9,17 +9,9 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import DENIED, NOT_TRIED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
-    NOT_CHECKED,
-    Check,
-    Evidence,
-    _judge,
-    _listed,
-    _rows,
-    _together,
-)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import DENIED, NOT_TRIED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import ADVICE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence, _judge, _listed, _rows, _together
 
 POD_NETWORK = "the pod network"
 NAMES = ("A pod runs on every node", "Pods reach pods on other nodes", "Pod addresses are inside the pod network", "DNS and Services work in a pod")

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import planned
 
 VERIFY = Procedure(
     name="verify",

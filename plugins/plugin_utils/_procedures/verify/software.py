@@ -10,8 +10,8 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 
 
 def _warning(name: str, rows: list[str]) -> Iterator[Check]:

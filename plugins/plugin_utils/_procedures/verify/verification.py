@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import URGENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import URGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets, _rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts

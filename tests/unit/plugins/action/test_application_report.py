@@ -9,7 +9,7 @@ import json
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.service_watch import DOWN, GONE, READY, TERMINATING
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import shifted
 
 from .test_procedure_report import report
 

@@ -21,13 +21,13 @@ from ansible.errors import AnsibleActionFail
 from ansible_collections.quorum.kubeadm.plugins.action import bundle_packages, host_packages
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._packages.local_repository import LocalDnf, Unresolvable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.local_repository import LocalDnf, Unresolvable
 from ansible_collections.quorum.kubeadm.plugins.modules import bundle_packages as module
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.packages import fetching, systems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import all_packages
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS, ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import all_packages
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching, systems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 
 from ...needs import need
 from ...samples import condition

@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import procedure_report
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import shifted
 
 from .conftest import run_action
 

@@ -21,8 +21,8 @@ from ansible.parsing.vault import VaultSecret
 from ansible.template import Templar
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_info, kubeadm_restore, snapshot_archive
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.tests.unit.plugins.plugin_utils.test_damaged_archives import WHOLE
 
 ANSWER = gzip.decompress((Path(__file__).parents[2] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)

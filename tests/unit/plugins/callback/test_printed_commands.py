@@ -16,11 +16,11 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.commands import completed, is_ours
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.invocation import invocation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.layout import fitted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.commands import completed, is_ours
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import invocation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.layout import fitted
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Text
 
 from ...ansible_programs import COLLECTIONS
 from ...test_named_commands import ROOT, messages

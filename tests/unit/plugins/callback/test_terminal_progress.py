@@ -10,9 +10,9 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import task_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, Task, debugged, why, without_excerpts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Progress, Text
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.outcomes import Outcome, Task, debugged, why, without_excerpts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Progress, Text
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.result import Result, write
 
 JOIN, WRITE = Task("Join", "quorum.kubeadm.kubeadm_join"), Task("Write", "ansible.builtin.copy")
 CHECK = Task("Check", "ansible.builtin.assert")

@@ -11,9 +11,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.layout import fitted, truncated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Text
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean, clean_but_colored, clock, host_list, wrapped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.layout import fitted, truncated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Text
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean, clean_but_colored, clock, host_list, wrapped
 
 
 @given(st.text(st.one_of(st.sampled_from("\x1b[]0;m\r\n\x07\x9b"), st.characters())))

@@ -12,7 +12,7 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.filter import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
 
 from ...ansible_programs import run_in
 

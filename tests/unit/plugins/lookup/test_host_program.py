@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import Looku
 from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
 
 
-@pytest.mark.parametrize("module", ["_metrics.exporter", "_renewal.renewer", "_uploads.uploader"])
+@pytest.mark.parametrize("module", ["_metrics.exporter", "_certificates.renewal.renewer", "_backup.uploads.uploader"])
 def test_a_program_has_all_that_it_imports(module, tmp_path):
     lay_out(tmp_path, {file["path"]: file["content"] for file in program_files(module, "own/program")})
     done = subprocess.run([sys.executable, "-BSE", tmp_path / "own/program"], capture_output=True, text=True, check=False)

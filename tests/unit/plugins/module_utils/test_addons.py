@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import addons
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import addons
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/cluster_wait/kubernetes_1.37.json").read_text(encoding="utf-8"))

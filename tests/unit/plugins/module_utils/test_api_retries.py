@@ -12,17 +12,17 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission import dry_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import waiter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server, object_rewrite
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import dry_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import object_rewrite
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_client, api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import client as proof
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import client as proof
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 # For each answer, its status and message, and what kubectl 1.32 has printed when a server gave it.
 ANSWERS = json.loads((Path(__file__).parents[2] / "fixtures/api_failures.json").read_text(encoding="utf-8"))

@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, ApiServer
 
 from ...needs import need
 

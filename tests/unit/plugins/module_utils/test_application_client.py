@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.application_client import ApplicationClient
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import UrlRequests, parse_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.service_watch import DOWN, GONE, READY, Slice, Slices, slice_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.applications import applications
 
 from .test_drill_client import JOB, Server, at_once, of, self_signed  # noqa: F401  # pylint: disable=unused-import
 

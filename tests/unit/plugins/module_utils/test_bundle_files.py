@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import bundle_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle import bundle_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError, Wanted
 
 A, B, C = "a" * 64, "b" * 64, "c" * 64
 FILES = {"bin/kubelet": b"kubelet", "bin/cni/bridge": b"bridge", "bin/cni/sub/ptp": b"ptp", "binary": b"no"}

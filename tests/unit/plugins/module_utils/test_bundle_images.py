@@ -13,9 +13,9 @@ from typing import Any, Literal
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import bundle_images
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import Image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle import bundle_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import Image
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "bundle"
 PAUSE = "registry.k8s.io/pause:3.10.2"

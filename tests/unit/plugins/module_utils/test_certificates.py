@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import (
     CertificateError,
     Requested,
     Validity,

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import checkpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.checkpoints import CPU, MEMORY, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import checkpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.checkpoints import CPU, MEMORY, Settings
 
 STATIC = "cpuManagerPolicy: static\nsystemReserved:\n  cpu: 500m\n  memory: 1Gi\n"
 PINNED = "memoryManagerPolicy: Static\nreservedMemory:\n- limits:\n    memory: 1Gi\n  numaNode: 0\n"

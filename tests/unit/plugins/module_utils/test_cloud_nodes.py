@@ -13,9 +13,9 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cloud_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud import cloud_nodes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.provider_ids import replace_nodes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, epoch_seconds
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.provider_ids import replace_nodes
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/cloud_nodes/captured.json").read_text(encoding="utf-8"))
 NODES, EVENT = ["cp1", "w1", "w2", "w3"], CAPTURED["events"][0]

@@ -10,8 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import bootstrap_tokens, make_certificate_key, make_token, revocable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import (
     parse_cluster,
     parse_node,
     parse_pools,
@@ -19,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
     strict_budgets,
     unreachable,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import bootstrap_tokens, make_certificate_key, make_token, revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
 
 from ...machines import objects

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane, kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane, kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
 from ...machines import lay_out
 

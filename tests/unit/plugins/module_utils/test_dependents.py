@@ -17,12 +17,12 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.credentials import Rotation, kubeconfig_depends
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import describe
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.search import TOKEN_TYPE, find_dependents, parse_since
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.credentials import Rotation, kubeconfig_depends
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.report import describe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.search import TOKEN_TYPE, find_dependents, parse_since
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api
 
 from ...machines import CAPTURED, objects
 

@@ -9,8 +9,8 @@ import json
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import dns_spread
 
 from .test_addons import Cluster, crashing, pod
 

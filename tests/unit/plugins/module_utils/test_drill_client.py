@@ -26,10 +26,10 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_background, drill_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import Answer, read_head, why
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import neighbours
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Cost, costs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import Cost, costs
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timing
     systemd_milliseconds,
     together,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import Timings
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "drill"
 

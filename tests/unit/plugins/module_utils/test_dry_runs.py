@@ -9,16 +9,16 @@ import copy
 import json
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission import kubeadm_objects, pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, objection
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.obstacles import evicted_from, find_obstacles, grouped
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_loss import ServedWebhooks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import CONFIGURATIONS, read_webhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import identity, last_warning
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import kubeadm_objects, pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.drain_guard import DrainGuard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, Request, objection
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.obstacles import evicted_from, find_obstacles, grouped
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhook_loss import ServedWebhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhooks import CONFIGURATIONS, read_webhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import identity, last_warning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 
 from ...machines import FIXTURES

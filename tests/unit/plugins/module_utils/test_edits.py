@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits, applied_edits, fields
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, DNS_CONFIG, IMAGES, name_of, touched
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import reconcile, release_edits
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import VALUES, Revision, Wanted, values_digest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits, applied_edits, fields
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, DNS_CONFIG, IMAGES, name_of, touched
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile, release_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import VALUES, Revision, Wanted, values_digest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
 from ansible_collections.quorum.kubeadm.plugins.modules import manifest_edits_info
 

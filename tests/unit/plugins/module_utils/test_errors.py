@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.comparison import Harmful
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.comparison import Harmful
 
 
 @pytest.mark.parametrize("kind", [Refused, NoControlPlane, KubectlError, Harmful, PermissionError])

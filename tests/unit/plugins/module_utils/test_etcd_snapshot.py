@@ -16,8 +16,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import SnapshotError
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "upgrade"
 ANSWER = gzip.decompress((FIXTURES / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)

@@ -8,7 +8,7 @@ from unittest.mock import Mock
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarded_nodes import RECOVERING, Forwarder
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarded_nodes import RECOVERING, Forwarder
 from ansible_collections.quorum.kubeadm.plugins.modules import forwarded_node
 
 from ...machines import FIXTURES

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.gate_command import attempt, check_syntax, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate_command import attempt, check_syntax, with_server
 
 
 def has_ended(pid):

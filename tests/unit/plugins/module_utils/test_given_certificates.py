@@ -8,8 +8,8 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_given, time_left
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_given, time_left
 
 from ...company import Issued
 from ...machines import lay_out

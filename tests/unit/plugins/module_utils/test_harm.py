@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import refusal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import harm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import harm
 
 UNAUTHORIZED = b'{"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":"Unauthorized","reason":"Unauthorized","code":401}'
 REFUSED = "connect: [Errno 111] Connect call failed ('198.18.64.10', 16443)"

@@ -11,9 +11,9 @@ import tarfile
 import threading
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import ORIGIN, Wanted, decide, parse_revisions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import ORIGIN, Wanted, decide, parse_revisions
 
 from ...machines import objects
 

@@ -6,9 +6,9 @@
 import json
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import Wanted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted
 
 HUB = "https://index.docker.io/v1/"
 

@@ -10,14 +10,14 @@ import json
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer, certificates_dir, read_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, kept_by
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket, read_kubelet_setup, read_programs
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, certificates_dir, read_membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.modules import join_credentials, kubeadm_images
 
 from ...machines import CAPTURED, lay_out

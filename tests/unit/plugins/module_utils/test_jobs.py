@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.jobs import INDEX_FAILURES, TRACKING, JobPod, why_fatal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.jobs import INDEX_FAILURES, TRACKING, JobPod, why_fatal
 
 Fields = dict[str, Any]
 

@@ -12,9 +12,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.lab.schemas.release import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, external, grpc_call, key_values
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, grpc_call, key_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.collectors import etcd_samples
 
 BUNDLE = (Path(__file__).parents[4] / "lab/.state/bundle").resolve()

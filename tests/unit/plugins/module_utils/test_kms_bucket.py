@@ -11,7 +11,7 @@ import subprocess
 import threading
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Bucket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import Bucket
 
 pytestmark = pytest.mark.needs("rclone", "openssl")
 ETAG = "0123456789abcdef" * 2

@@ -10,8 +10,8 @@ from collections.abc import Sequence
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_retries import STARTUP
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Deadline, Kubectl, KubectlError, as_list, parse_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import STARTUP
 
 REFUSED = 'error validating data: Get "https://127.0.0.1:9/openapi/v2?timeout=32s": dial tcp 127.0.0.1:9: connect: connection refused'
 NO_ROLES = 'Error from server (Forbidden): nodes "cp1" is forbidden: User "kubernetes-admin" cannot get resource "nodes" in API group "" at the cluster scope'

@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import credentials
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import credentials
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 OWN, OTHER = "https://198.18.79.11:6443", "https://198.18.79.12:6443"

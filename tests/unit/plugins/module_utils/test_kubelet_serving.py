@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import kubelet_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 from ...machines import lay_out

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import balancer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
 A, B, C = (ApiServer(name, 6443) for name in "abc")
 BALANCER = balancer.Balancer("unused", 443, 100, ["lb"])

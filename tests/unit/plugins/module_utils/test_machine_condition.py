@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition, barred, firewall, read_condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import Condition, barred, firewall, read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import POD_INTERFACES, is_pod_interface
 
 from ...machines import lay_out

@@ -11,10 +11,10 @@ from typing import Any, cast
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import api_server_problems, etcd_verdict, majority, others_serve
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import api_server_problems, etcd_verdict, majority, others_serve
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.node_serving import behind, node_problems, when_booted, when_started
 
 from ...machines import objects
 

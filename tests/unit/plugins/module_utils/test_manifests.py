@@ -11,9 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import (
     Change,
     ManifestError,
     absent,
@@ -24,6 +22,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests imp
     reference,
     workloads,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, Reference
 
 # Readings before and after an apply, captured from a kube-apiserver 1.37.2.
 CASES = json.loads((Path(__file__).parents[2] / "fixtures/apply/kubectl_1.37.json").read_text())["cases"]

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_MARK, ApiServer, State
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_MARK, ApiServer, State
 
 from ...machines import lay_out
 

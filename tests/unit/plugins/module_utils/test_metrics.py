@@ -14,11 +14,11 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import next_due
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import borrowed, lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.procedure_lease import borrowed, lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors, exporter, exposition, listeners
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
 from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import (
     AUTHORITIES,
     RENEWED_BY_KUBEADM,
     Certificate,

@@ -11,8 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import (
     CORDONED_BY,
     EVICTED,
     Workload,
@@ -27,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     why_kept,
     workloads,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 
 from ...machines import objects
 

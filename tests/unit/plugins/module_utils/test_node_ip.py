@@ -8,7 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_ip import read_node_ip
 
 FLAGS, MANIFEST = "var/lib/kubelet/kubeadm-flags.env", "etc/kubernetes/manifests/kube-apiserver.yaml"
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     ApiServer,
     State,
     classify,

@@ -16,9 +16,9 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.object_rewrite import PAGE, RewriteError, advice, asker, rewrite, rewrite_all
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import PAGE, RewriteError, advice, asker, rewrite, rewrite_all
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
 from ..modules.authority import authority, served
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_images
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 MANIFESTS = "etc/kubernetes/manifests"

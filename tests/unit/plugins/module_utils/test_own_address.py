@@ -10,12 +10,12 @@ from unittest.mock import Mock
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import uploader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import node_ip
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import uploader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_ip
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST
 
 from ...machines import lay_out
 

@@ -18,10 +18,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import EVICTED, REVISION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import EVICTED, REVISION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import may_replace_first, serves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import may_replace_first, serves
 
 from ...machines import objects
 

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import TAINT, set_pending, taint_only
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pending_drains import TAINT, set_pending, taint_only
 from ansible_collections.quorum.kubeadm.plugins.modules import procedure_lease
 
 OWN = {"key": "example.org/gpu", "effect": "NoSchedule"}

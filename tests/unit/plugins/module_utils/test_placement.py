@@ -8,10 +8,10 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import ANTI_AFFINITY, PORTS, SELECTOR, VOLUME, Placement
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import read_survey
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import ANTI_AFFINITY, PORTS, SELECTOR, VOLUME, Placement
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import read_survey
 
 from ...scheduled import HOSTNAME, REQUIRED, ZONE, apart, budget, claim, cpu, lists, local_volume, node, pod, terms
 

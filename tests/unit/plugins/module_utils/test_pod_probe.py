@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import probe_namespace
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import probe_namespace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import (
     Place,
     Pod,
     Settings,

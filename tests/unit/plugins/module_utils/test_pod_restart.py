@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import parse_webhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import identity, released
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.restart import Restart, result_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.workload_restart import Settings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import serves
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.restart import Restart, result_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.workload_restart import Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhooks import parse_webhooks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import identity, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.model import serves
 
 from .test_paced_drain import PINNED, Killed, World, stamp
 

@@ -9,13 +9,13 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_states import read_states
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.webhook_states import read_states
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, grant_slices, revoke, revoke_slices
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import pod_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import NotAdmitted, places, rejection
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import pod_probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import NotAdmitted, places, rejection
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/probe_namespace.json").read_text())
 POLICY, DEAD_WEBHOOK, TERMINATING = (Result(1, "", CAPTURED[name]) for name in ("policy", "dead_webhook", "terminating"))

@@ -15,10 +15,11 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import running
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison, credentials, retired
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import NO_ANSWER, Reply
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR, OLDER_TOKEN, POD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import retired
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import canary, comparison, credentials
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.client import NO_ANSWER, Reply
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.credentials import ADMINISTRATOR, OLDER_TOKEN, POD
 
 from ..plugin_utils.test_kubeadm_settings import MANIFEST, manifest
 

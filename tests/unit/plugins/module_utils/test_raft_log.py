@@ -18,8 +18,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import raft_log
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import etcd_gateway
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_gateway, raft_log
 
 URL = "https://198.18.64.11:2379"
 

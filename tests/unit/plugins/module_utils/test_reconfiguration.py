@@ -12,10 +12,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, reconfiguration, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import kubelet_serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, kubelet, reconfiguration, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, Failed, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 

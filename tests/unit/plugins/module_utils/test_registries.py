@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import DIRECTORY, advice, files_of, with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import DIRECTORY, advice, files_of, with_advice
 
 MIRROR = "https://127.0.0.2:5443"
 FAILED = 'rpc error: code = Unknown desc = failed to pull and unpack image "registry.k8s.io/k8s/pause:1": failed to resolve image: '

@@ -8,12 +8,12 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import checkpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.checkpoints import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.checkpoints import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
 FAILED = 'E0108 10:00:01.000000    5001 kubelet.go:1850] "Failed to start ContainerManager" err='
 REFUSALS = {

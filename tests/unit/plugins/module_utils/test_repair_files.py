@@ -19,25 +19,26 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import archive as archives
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive as archives
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import certificates, key_pairs, kubelet_serving, shared_keys, verification
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, kubelet_serving, restored_node, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates, key_pairs, verification
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, membership, node_state, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, remedy, restarts, settings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state, shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.api_server_files import PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import archived_keys
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import PATHS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.files import diagnose
 
 from ...needs import BUNDLE, need
 from ..plugin_utils.test_cluster_plan import Refused as PlanRefused

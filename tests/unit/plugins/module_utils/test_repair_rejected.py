@@ -9,15 +9,15 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_foreign
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import is_foreign
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import record
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import host as rotating
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import reader, remedy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import host as rotating
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import record
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.files import diagnose
 
 from ...company import Issued, constraints
 from . import test_repair_files

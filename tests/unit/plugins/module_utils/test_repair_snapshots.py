@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import MAGIC
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import DIRECTORY
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import checksum
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.database_pages import checksum
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import MAGIC
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import REVISION, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import REVISION, released
 
 from .test_paced_drain import World, owned_by
 from .test_pod_restart import Cluster

@@ -12,18 +12,17 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import replaced_node, restored_node, snapshot_contents
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import SnapshotError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.address_movers import read_movers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import Directories, directories_in, usual_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files, rehearsal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import empty, reset
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, directories_in, usual_directories
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, classify, read_traces
 
 from ...machines import lay_out
 from .test_restored_node import FIXTURES, SNAPSHOT, control_plane

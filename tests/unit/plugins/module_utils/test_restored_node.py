@@ -15,14 +15,13 @@ from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, replaced_node, restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, classify, read_traces
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, classify, read_traces
 
 from ...machines import lay_out
 

@@ -14,8 +14,8 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import CALICO, HOST, PORT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.restored_objects import follow
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.references import CALICO, HOST, PORT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.restored_objects import follow
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 
 OWN, NEW = "https://192.0.2.11:6443", "https://api.lab.test:16443"

@@ -14,15 +14,14 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names, common_name
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_foreign, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, host, progress, record
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CHAIN, ROTATION, SIGNER, read_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, KUBELET_CERTIFICATE, KUBERNETES, MANIFESTS, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import certificate_renewal, issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import AUTHORITIES, CHAIN, ROTATION, SIGNER, read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import alternative_names, common_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded, is_foreign, public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation import config_maps, files, host, progress, record
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CA_CERTIFICATE, KUBELET_CERTIFICATE, KUBERNETES, MANIFESTS, PKI
 from ansible_collections.quorum.kubeadm.tests.unit.company import Issued, constraints
 from ansible_collections.quorum.kubeadm.tests.unit.needs import BUNDLE, need
 

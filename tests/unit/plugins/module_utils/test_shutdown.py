@@ -21,8 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import balancers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import EXCLUDED_FOR, INCLUSION, LABEL
-from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown import program
-from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import OwnNode, is_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.shutdown import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.shutdown.own_node import OwnNode, is_ready
 
 FIXTURES = Path(__file__).parents[2] / "fixtures/drain"
 
@@ -155,7 +155,7 @@ def test_a_boot_removes_only_the_label_of_a_shutdown(host, excluded, ready, did)
 
 
 def test_the_installed_files_are_all_that_the_program_imports(tmp_path):
-    for file in program_files("_shutdown.program", str(tmp_path / "program")):
+    for file in program_files("_node_loss.shutdown.program", str(tmp_path / "program")):
         Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
         Path(file["path"]).write_text(file["content"])
     subprocess.run([sys.executable, "-BSE", "-c", f"import {program.__name__}"], cwd=tmp_path, check=True)

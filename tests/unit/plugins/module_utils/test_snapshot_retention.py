@@ -13,9 +13,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError, SnapshotError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import snapshot_contents, snapshot_retention
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import snapshot_contents, snapshot_retention
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import NoRoomError, SnapshotError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
 
 from .test_restored_node import FIXTURES, SNAPSHOT
 

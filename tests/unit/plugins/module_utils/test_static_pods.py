@@ -15,9 +15,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import der_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer, flag
 
 pytestmark = pytest.mark.needs("linux")
 

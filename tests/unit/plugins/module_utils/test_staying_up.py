@@ -16,11 +16,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import unit_f
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import NotAdmitted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import trial_pod
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import controllers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import controllers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import NotAdmitted
 from ansible_collections.quorum.kubeadm.plugins.modules import config_files, containerd_trial
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import name_matches, status, subject_alt_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.tls_answer import name_matches, status, subject_alt_names
 
 # From ssl.SSLSocket.getpeercert() of a kube-apiserver 1.37.2 whose certificate kubeadm made; the last three were put there by hand.
 CERTIFICATE: dict[str, Any] = {

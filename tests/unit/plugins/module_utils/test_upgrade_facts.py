@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import upgrade_facts
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "upgrade"
 

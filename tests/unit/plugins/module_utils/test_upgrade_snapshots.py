@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, upgrade_snapshots
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, upgrade_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.old_manifests import OLD_MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation
 
 ROOT = Path(__file__).parents[4]
 MANIFEST = (ROOT / "tests/unit/fixtures/node/kube-apiserver.yaml").read_text(encoding="utf-8")

@@ -11,9 +11,9 @@ import pytest
 from cryptography import x509
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import CLIENT, SERVER, forbidden, with_issuers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import rejection
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.constraints import CLIENT, SERVER, forbidden, with_issuers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.verification import rejection
 
 from ...company import MIDDLE, OWN, ROOT, SIBLING, Issued, constraints
 

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.pacing import Candidate, Standing, may_leave
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import read_survey
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.waves import next_wave
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import wave_groups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.pacing import Candidate, Standing, may_leave
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import read_survey
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.waves import next_wave
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import wave_groups
 
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 

@@ -14,12 +14,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import of_etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, difference, without_etcd_tag, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import keeping_birth
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import pointed
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import flag, image, kubeconfig_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import flag, image, kubeconfig_server
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 API_SERVER, ETCD, KUBELET_CONF = ((FIXTURES / name).read_text() for name in ("node/kube-apiserver.yaml", "drill/etcd.yaml", "node/kubelet.conf"))

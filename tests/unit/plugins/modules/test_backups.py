@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 from .conftest import RunModule
 

@@ -13,11 +13,10 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster, parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_reading, control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Cluster, parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
 

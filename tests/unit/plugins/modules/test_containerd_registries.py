@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import DIRECTORY, described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import DIRECTORY, described
 from ansible_collections.quorum.kubeadm.plugins.modules import containerd_registries
 
 from .conftest import RunModule

@@ -12,10 +12,11 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import compare
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import old_manifests, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation, upgrade_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.modules.control_plane_trial import work
 from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_upgrade import keep_old_manifests
 

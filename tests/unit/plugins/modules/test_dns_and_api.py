@@ -10,12 +10,12 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import FORMER_DISTRIBUTION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.fields import Edit, dotted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import Edit, dotted
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, mark
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 from ansible_collections.quorum.kubeadm.plugins.modules.encryption_in_force import wait
 
 from ...machines import lay_out

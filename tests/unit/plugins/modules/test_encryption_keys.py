@@ -12,11 +12,13 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import stage_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import stage_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, encryption_keys, shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEYRING, PLAIN, UNMADE, Layout, Provider, by_mark, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, encryption_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, KEYRING, PLAIN, UNMADE, Layout, Provider, by_mark, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.modules.encryption_keys import work
 
 OWN = {"name": "own", "secret": base64.b64encode(b"o" * 32).decode()}

@@ -12,9 +12,9 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import api_server, clients, facts, proxy_daemons, references
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import api_server, clients, facts, proxy_daemons, references
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.modules import endpoint_config_maps, endpoint_kubeconfigs, old_endpoint, old_proxy
 
 from ...machines import CAPTURED, lay_out

@@ -13,10 +13,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import NoRoomError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log, stored_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import NoRoomError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import PLAIN, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import PLAIN, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_old_values
 
 FIXTURES = Path(__file__).parents[2] / "fixtures/etcd"

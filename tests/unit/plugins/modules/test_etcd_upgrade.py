@@ -9,9 +9,9 @@ import contextlib
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, image
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_upgrade
 
 WANTED = {"image": "registry.k8s.io/etcd:3.6.11-0", "timeout": 1}

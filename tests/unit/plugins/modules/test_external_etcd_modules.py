@@ -12,9 +12,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, joining
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import etcd_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_facts, external, joining
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
     API_SERVER_MANIFEST,
     ETCD_CA,
     ETCD_CA_KEY,

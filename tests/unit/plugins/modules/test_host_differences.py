@@ -10,7 +10,7 @@ import hashlib
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import predictions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift import predictions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import Settings
 from ansible_collections.quorum.kubeadm.plugins.modules import apt_source, config_files
 

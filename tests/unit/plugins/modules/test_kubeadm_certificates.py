@@ -16,11 +16,17 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import certificate_renewal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import (
+    PLACES,
+    RENEWED_BY_KUBEADM,
+    embedded_certificate,
+    read_certificates,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal, component_restarts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods as pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import PKI, read_node_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_certificates, kubelet_bootstrap, static_pods
 

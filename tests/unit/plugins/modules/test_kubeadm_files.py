@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift import kubeadm_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 
 from ...machines import lay_out

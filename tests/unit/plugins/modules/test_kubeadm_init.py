@@ -15,10 +15,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init
 
 from ...company import OWN, ROOT, SIBLING

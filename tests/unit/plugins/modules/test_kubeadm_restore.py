@@ -14,11 +14,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_restore
 
 Node = Callable[[str], Path]

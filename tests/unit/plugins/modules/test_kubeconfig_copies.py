@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies, remove_logins, replace_copies_of, update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import find_copies, remove_logins, replace_copies_of, update_copies
 
 from .authority import admin_conf, authority, served
 

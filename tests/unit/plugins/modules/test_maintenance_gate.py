@@ -12,9 +12,9 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import Verdict, leaderless
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import gate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate import renewals, unrenewed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import Verdict, leaderless
 from ansible_collections.quorum.kubeadm.plugins.modules import maintenance_gate
 
 from ...machines import objects

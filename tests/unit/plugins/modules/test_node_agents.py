@@ -8,9 +8,9 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits import addon_edits, fields, kubeadm_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits, fields, kubeadm_objects, pings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_agents
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_agents, pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import KUBE_PROXY, MANAGER
 
 from .test_dns_and_api import Cluster, captured

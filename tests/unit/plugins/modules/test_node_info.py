@@ -18,11 +18,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
 from ...machines import DEBIAN, lay_out, nothing_special

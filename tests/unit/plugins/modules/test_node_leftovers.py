@@ -14,11 +14,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.database_pages import checksum
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import MAGIC
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import MAGIC
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import checksum
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import dnf_text
 from ansible_collections.quorum.kubeadm.plugins.modules import node_leftovers
 

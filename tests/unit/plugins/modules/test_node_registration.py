@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 from ansible_collections.quorum.kubeadm.plugins.modules import node_registration
 from ansible_collections.quorum.kubeadm.plugins.modules.node_registration import Outcome, Refused
 

@@ -15,13 +15,12 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import settings_change
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_cleaning, node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups, settings_change
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import classify, read_traces
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_cleaning, node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.modules import node_reset
 
 from ...company import OWN

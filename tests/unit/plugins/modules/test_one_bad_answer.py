@@ -12,20 +12,18 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission import dry_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import waiter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import dry_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import object_rewrite
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxied_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, external, last_check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server, object_rewrite
-from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import leadership
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, last_check, leadership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_client, api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts, membership, old_manifests, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, ApiServer
 from ansible_collections.quorum.kubeadm.plugins.modules import (
     bundle_images,
     etcd_defragment,

@@ -16,12 +16,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE, processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading, procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_reading
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_leader
 
 NOW = datetime(2026, 11, 28, 16, 53, 28, tzinfo=timezone.utc)

@@ -13,14 +13,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MARKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MARKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, Failed, Trial
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_reconfigure, kubeadm_upload, node_marks
 

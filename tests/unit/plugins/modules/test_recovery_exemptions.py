@@ -14,8 +14,9 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, finalizers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import finalizers
 from ansible_collections.quorum.kubeadm.plugins.modules import recovery_exemptions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _exemptions
 

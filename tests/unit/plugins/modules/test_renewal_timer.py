@@ -16,14 +16,14 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import RENEWED_BY_KUBEADM, TIME_FORMAT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal import renewer, status, timing, turns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import RENEWED_BY_KUBEADM, TIME_FORMAT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal import renewer, status, timing, turns
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST
 
 from .test_kubeadm_certificates import Machine
 

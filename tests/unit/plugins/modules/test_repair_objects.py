@@ -16,13 +16,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drift import kubeadm_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_client, api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, Described
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader, remedy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info, repair_objects
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"

@@ -16,9 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, joining
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import serving
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import old_manifests, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade import emulation, upgrade_trial
 from ansible_collections.quorum.kubeadm.plugins.modules import control_plane_trial, etcd_defragment, etcd_upgrade, kubeadm_join, kubeadm_upgrade
 from ansible_collections.quorum.kubeadm.plugins.modules import static_pods as static_pods_module
 

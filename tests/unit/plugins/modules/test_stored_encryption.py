@@ -11,10 +11,11 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.kubeadm.plugins.filter.changed_encryption import changed_encryption
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import key_values, stored_objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, PLAIN
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, PLAIN
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import key_values
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.modules import stored_encryption
 
 from ...machines import CAPTURED, lay_out

@@ -11,21 +11,21 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.addon_edits import directives
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import dotted
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import VALUES, Revision, Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.addon_edits import directives
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.fields import dotted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import VALUES, Revision, Wanted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_output import shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import check, patch_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.hand_edits import describe_addons
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import corefile
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_output import shown
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 from ...machines import FIXTURES
 from ..module_utils.test_edits import MEMORY, Cluster, changed

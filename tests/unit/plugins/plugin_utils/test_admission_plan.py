@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.admission import questions, verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.admission import questions, verdict
 
 from .test_cluster_plan import plan
 from .test_obstacles import asked

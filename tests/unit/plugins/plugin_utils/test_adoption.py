@@ -14,17 +14,19 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, node_settings, registries
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import settings_files as paths
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import CREDENTIALS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import CREDENTIALS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, node_settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import settings_files as paths
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import merged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, hand_edits, inventory_files, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Facts, RefusedAdoption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, kubeadm_documents
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config
 
 from ...machines import FIXTURES
 from ...roles.test_timings import configured

@@ -15,9 +15,10 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import download_key
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.prometheus import Prometheus
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import manifest_source, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
 PACKED = gzip.compress(b"Package: kubeadm\n" * 100)
 ANSWERS = {

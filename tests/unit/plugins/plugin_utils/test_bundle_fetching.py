@@ -16,20 +16,20 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.lab.mirror.server import Fault, Mirror
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import read_sums
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import read_archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import read_sums
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, checks, images, jobs, programs, pushing, registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, is_excluded, mirrored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.sharing import User
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 KUBELET = programs.kubernetes("kubelet", "1.37.2", "arm64")
 CONTENT = b"0123456789"

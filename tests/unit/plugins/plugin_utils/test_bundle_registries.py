@@ -15,16 +15,16 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import images_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_layout import Item
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import checks, images, jobs, making, pushing, registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import images_of
 
 HELPER, DIGEST = "registry.example.org/helper:1", f"r.test:5000/a/b:1@sha256:{'0' * 64}"
 LOGIN = base64.b64encode(b"me:secret").decode()

@@ -14,9 +14,8 @@ from typing import Any
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import workloads
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import workloads
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.calico_manifest import (
     ENCAPSULATIONS,
     MTU,
     CalicoSettings,
@@ -24,7 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_man
     edit_calico,
     untested,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 # The scenario's manifest has upstream's shape.
 ROOT = Path(__file__).parents[4]

@@ -14,14 +14,13 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, secrets_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lost_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import secrets_in
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.lost_keys import DELETE, diagnose, surveyor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import obstacle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import Cause, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.lost_keys import DELETE, diagnose, surveyor
 
 SECRET = base64.b64encode(bytes(range(32))).decode()
 LOST = "/registry/secrets/shop/lost"

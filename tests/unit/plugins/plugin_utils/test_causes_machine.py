@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import MODULES_FILE, SYSCTL_FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import kernel
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_TESTS, diagnosed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import DISK_PRESSURE, diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.machine import DISK_PRESSURE, diagnose
 
 HOSTS = {host: Machine(host, host, "", control_plane=True) for host in ("cp1", "cp2", "cp3", "cp4")}
 

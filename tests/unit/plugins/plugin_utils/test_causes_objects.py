@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import corefile
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.objects import diagnose
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.objects import diagnose
 
 INPUTS = {"kubernetes_version": "1.38.0", "kubeadm_config": {}, "kubeadm_defaults": False, "service_subnets": ["fd00::/108"]}
 PROXY = known.WORKLOADS[known.PROXY]

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.chart_source import files_of, wanted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_output import shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_output import shown
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import files_of, wanted
 
 from .test_cluster_plan import CLUSTER, SIX, living, node, plan
 from .test_ip_families import DUAL, IPV6_FIRST, with_ipv6

@@ -12,15 +12,15 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL, TAINT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes import EXTERNAL, TAINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import INSTANCE_TYPE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import has_cloud
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import _cloud_controller
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
 from .test_cluster_plan import SIX, at, living, node, plan, request
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import THROUGH_BASTION, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import cloud_init
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import cloud_init
 
 from ..action.conftest import run_action
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.cluster_bundle import containerd_version, faults, needed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.cluster_bundle import containerd_version, faults, needed
 
 from ...samples import image_archive
 

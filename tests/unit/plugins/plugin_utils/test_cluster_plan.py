@@ -15,20 +15,19 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import planned_hosts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import parse_deprecated_apis
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page import markdown
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Verdict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import parse_deprecated_apis
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import priorities, router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import markdown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Verdict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 from ...machines import FIXTURES
 from ...samples import clean_machine, image_archive

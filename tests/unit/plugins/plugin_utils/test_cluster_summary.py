@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import summary
 
 COMMAND = "ansible-playbook quorum.kubeadm.verify -i inventory"
 

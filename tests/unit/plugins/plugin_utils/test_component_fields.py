@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import kube_proxy_faults, kubelet_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.component_fields import kube_proxy_faults, kubelet_faults
 
 
 def test_what_people_write_is_accepted() -> None:

@@ -17,11 +17,11 @@ from hypothesis import given, strategies
 
 from ansible_collections.quorum.kubeadm.plugins.filter.containerd_config import containerd_config
 from ansible_collections.quorum.kubeadm.plugins.filter.containerd_restarts import containerd_restarts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import redacted
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import redacted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config as config
 
 from ...task_files import plays_of
 from .test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan

@@ -10,7 +10,7 @@ import re
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import program_files
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
 from ...task_files import plays_of
@@ -92,5 +92,5 @@ def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
 
 
 def test_the_modules_of_a_program_are_one_change():
-    changes = [f"create {file['path']}" for file in program_files("_renewal.renewer", "/opt/renewal/run")]
+    changes = [f"create {file['path']}" for file in program_files("_certificates.renewal.renewer", "/opt/renewal/run")]
     assert corrections.rows([{"hosts": ["cp1"], "changes": changes}]) == ["  cp1  create Python modules in /opt/renewal; create /opt/renewal/run"]

@@ -22,11 +22,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import archive
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import SHARED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import description_of, matches_sums
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of, matches_sums
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_archive
 
 from .test_cluster_plan import CLUSTER, OURS
@@ -145,7 +145,7 @@ def test_a_member_of_4_gib_is_not_read(tmp_path: Path, name: str, kind: bytes) -
 
 
 def test_gzip_is_not_expanded_without_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.tar_members.TEXT", 0)
+    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.tar_members.TEXT", 0)
     (tmp_path / "a.tar.gz").write_bytes(gzip.compress(bytes(2**20)) * 1024)
     assert "expands to more than 10 MiB" in refusal(tmp_path / "a.tar.gz")
 

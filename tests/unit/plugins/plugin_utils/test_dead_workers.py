@@ -18,9 +18,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import out_of_service
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.out_of_service import TAINT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF, POWER_OFF
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan, prepared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import COMMAND, IS_OFF, POWER_OFF
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
 
 from ..action.conftest import run_action
 from .test_cluster_plan import request

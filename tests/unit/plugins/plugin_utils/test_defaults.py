@@ -12,8 +12,8 @@ import subprocess
 import pytest
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 from ...machines import FIXTURES
 from . import test_external_etcd as etcd

@@ -11,17 +11,17 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import DEPLOYMENT, OWN_SLICE, SERVICE, state
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.modules.node_room import require_room
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.choices import with_defaults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.choices import with_defaults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, reservations, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import warn_of_kept_budget
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import protection_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import protection_lines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 
 from .test_cluster_plan import CONTROL_PLANES, SIX, living, plan, request
 from .test_node_loss_budget import CLUSTER as WITHOUT_PROXY

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import ping_environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import OF_API
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dns_and_api import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import ping_environment
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dns_and_api import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
 from .test_cluster_plan import PLAIN_NODES, ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
 from .test_refusals import told

@@ -15,16 +15,17 @@ from typing import Any
 import pytest
 from ansible.module_utils.urls import open_url
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import basic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import repository_keys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import manifest_source, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
 from .test_cluster_plan import request
 

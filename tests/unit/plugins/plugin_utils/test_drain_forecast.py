@@ -9,13 +9,13 @@ import json
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Request, objection
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import strict_budgets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import NO_DOMAIN, SPREAD, Placement
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Visits, find_interruptions
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Request, objection
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import NO_DOMAIN, SPREAD, Placement
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.interruptions import Visits, find_interruptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import Reading
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.modules.cluster_info import drain_facts
 
 from ...scheduled import HOSTNAME, REQUIRED, ZONE, budget, lists, metadata, node, pod, terms

@@ -13,10 +13,10 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, command_recipe, own_means
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import leader_of, look_at_etcd, member_problems, node_problems
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import proxy_problems, rounds_of, set_scene
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import Timings, worst_cases
 
 NODES = {
     "cp1": {"name": "n1", "control_plane": True},

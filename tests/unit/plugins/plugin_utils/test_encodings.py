@@ -6,10 +6,11 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source, manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age, kubeadm_patches
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source, manifest_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import age
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeadm_patches
 
 from ...ansible_programs import run_in
 from .test_cluster_plan import plan

@@ -12,17 +12,17 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_keys import among
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, Provider, layout, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import among
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import files, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files, planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 
 from . import test_external_etcd as apart
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request

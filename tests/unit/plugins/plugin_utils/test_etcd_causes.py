@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.diagnosis import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.diagnosis import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/etcd/damage.json").read_text(encoding="utf-8"))
 SILENT = "ssh: connect to host: No route to host"

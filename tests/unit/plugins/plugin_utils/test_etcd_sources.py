@@ -14,10 +14,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.diagnosis import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import archive_name, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import archive_name, write
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import newer_data
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.diagnosis import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
 from .test_etcd_causes import ALONE, CAPTURED, DEAD, SILENT
 from .test_snapshot_archive import CONTENTS, described, parts

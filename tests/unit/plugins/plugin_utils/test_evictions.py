@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import evictions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import evictions as planned
 

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import conta
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import api_server_names, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import proxy_problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
 
 from ...samples import condition
@@ -39,7 +39,7 @@ PACKAGED = {"directory": "/usr/bin", "unit": "/usr/lib/systemd/system/kubelet.se
 
 @pytest.fixture(autouse=True)
 def whole_bundle(monkeypatch):
-    bundle = "ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.cluster_bundle"
+    bundle = "ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.cluster_bundle"
     monkeypatch.setattr(f"{bundle}.faults", lambda *_arguments, **_named: [])
     monkeypatch.setattr(f"{bundle}.containerd_version", lambda _path: "2.3.9")
 

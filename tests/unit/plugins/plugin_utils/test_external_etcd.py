@@ -13,9 +13,9 @@ import pytest
 import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import rounds_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import lines, visits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import lines, visits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 
 from ...samples import clean_machine, condition
 from .test_cluster_plan import CONTROL_PLANES, FACTS, OTHERS, OURS, SIX, at, node, request

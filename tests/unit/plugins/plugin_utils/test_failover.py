@@ -13,12 +13,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import failover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import endpoint_checks, failover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import Timings, over_budget, worst_cases
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.proxy_timings import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, over_budget, worst_cases
 from hypothesis import given
 from hypothesis import strategies as st
 

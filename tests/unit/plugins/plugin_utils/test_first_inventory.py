@@ -14,7 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.endpoint_name import with_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
 

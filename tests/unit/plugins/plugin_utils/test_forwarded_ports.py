@@ -7,9 +7,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import forwarder_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.port_claims import claims
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding import forwarder_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.port_claims import claims
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import HAPROXY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import claimed_ports, questions
 

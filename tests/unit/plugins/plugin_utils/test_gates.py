@@ -15,16 +15,16 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING, parse_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.gate_command import check_syntax
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import lease
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.gates import read_gate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import HOOK_PENDING, parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate_command import check_syntax
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.procedure_lease import lease
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates import window
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.gates import read_gate
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.hooks import hook_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.progress import Progress
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import Rules, read_rules, rule_lines, rule_warnings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.waiting import Closed, wait_for
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates import window
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.hooks import hook_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.progress import Progress
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.rules import Rules, read_rules, rule_lines, rule_warnings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.waiting import Closed, wait_for
 
 from .test_cluster_plan import CLUSTER, cluster, living, marked, request, walked
 

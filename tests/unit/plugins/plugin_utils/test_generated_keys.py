@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG, RELOAD_FLAG, UNMADE, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, FILE_FLAG, RELOAD_FLAG, UNMADE, Layout, Provider
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption

@@ -12,9 +12,9 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 
 from ..modules.authority import authority
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, OTHERS, OURS, cluster, control_plane, living, node, request, with_vip, worker

@@ -9,11 +9,11 @@ import json
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import strict_budgets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Visits, find_interruptions
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.interruptions import lines, problems, questions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain_facts import read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.interruptions import Visits, find_interruptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import Reading
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import strict_budgets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.interruptions import lines, problems, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 from ...ansible_programs import CONFIGURATION, run_in

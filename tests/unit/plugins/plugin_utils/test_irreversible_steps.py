@@ -11,8 +11,8 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.local_volumes import read_local_volumes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import snapshot_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
 from .test_cluster_plan import ADDRESSES, cluster, living, node, request, with_vip

@@ -10,7 +10,7 @@ import json
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_old_endpoint
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import read_old_endpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 

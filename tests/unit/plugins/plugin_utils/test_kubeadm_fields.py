@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import (
     CLUSTER_CONFIGURATION,
     NODE_CONFIGURATION,
     Elsewhere,

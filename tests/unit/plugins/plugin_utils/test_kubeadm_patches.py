@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as some
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import OF_THIS_NODE, deviation, faults, shared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_patches import OF_THIS_NODE, deviation, faults, shared
 
 NAMES = some.sampled_from(["a", "b", "c"])
 DOCUMENTS = some.recursive(

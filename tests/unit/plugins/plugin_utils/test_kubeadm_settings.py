@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.action import cluster_preservati
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_etcd_tag
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import Verdict, judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 
 from ..action.conftest import run_action

@@ -13,9 +13,9 @@ import pytest
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import install_kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 from ...machines import lay_out
 from ..action.test_fetch_kubeconfig import fetch

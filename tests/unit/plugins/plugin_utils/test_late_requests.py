@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import Visit, costs, failure_reasons, lines, shifted
 
 LATE = "readyz: no answer within 2 s"
 RESET = "connect: reset"

@@ -23,17 +23,19 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import DIGITS, FILE, INPUT, LINE, MESSAGE, Limits, clipped, excess
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError, read_sums
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import KubeadmOutputError, join_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source, manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import own_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import own_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.hooks import hook_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.hooks import hook_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, chart_source, manifest_source, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
 from ...ansible_programs import COLLECTIONS
 from .test_broken_downloads import serving

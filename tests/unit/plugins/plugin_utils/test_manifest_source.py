@@ -9,8 +9,8 @@ import re
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
 
 OBJECT = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\nx: %s\n"
 

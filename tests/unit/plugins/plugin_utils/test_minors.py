@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import (
     api_server_fields,
     component_fields,
     component_flags,
@@ -24,8 +24,17 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import (
     kubeadm_fields,
     tables,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import DURATION, Elsewhere, Flags, ListOf, Names, Number, OneOf, Pattern
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, NEWEST
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import (
+    DURATION,
+    Elsewhere,
+    Flags,
+    ListOf,
+    Names,
+    Number,
+    OneOf,
+    Pattern,
+)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS, NEWEST
 
 CHECKOUT = Path(__file__).parents[4]
 DOCUMENTS = {
@@ -46,7 +55,8 @@ NARROWER = {"str": (OneOf, Pattern), "int": Number, "list[str]": Names, "dict[st
 def unpaired(rows, directory):
     files = {int(file.stem.split(".")[1]) for file in directory.glob("*.json")}
     return [f"1.{minor} has a row and no tables: run `make minor VERSION=1.{minor}.PATCH`" for minor in sorted(set(rows) - files)] + [
-        f"1.{minor} has tables and no row: add it to MINORS in _schemas/minors.py, or delete releases/1.{minor}.json" for minor in sorted(files - set(rows))
+        f"1.{minor} has tables and no row: add it to MINORS in _inputs/schemas/minors.py, or delete releases/1.{minor}.json"
+        for minor in sorted(files - set(rows))
     ]
 
 

@@ -9,9 +9,9 @@ import dataclasses
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import ADVERTISED, FLAGS, NODE_IP, PEER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.address import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import _situation, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.address import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
 from . import test_external_etcd as external
 from .test_cluster_plan import ADDRESSES, CLUSTER, SIX, living, plan, request

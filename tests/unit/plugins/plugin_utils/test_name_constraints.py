@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 
 from ...company import Issued, constraints

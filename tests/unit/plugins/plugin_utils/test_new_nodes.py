@@ -8,13 +8,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import restoring
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import restoring
 
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, node, plan, request
 

@@ -13,7 +13,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import (
     DROP_IN,
     GRACE,
     LEASE,
@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.node_marks import CONTROL_PLANE_TAINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan

@@ -9,10 +9,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain_facts import read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
 
 from ...machines import objects
 from .test_cluster_plan import CONTROL_PLANES, SIX, WORKERS, at, node, plan, request

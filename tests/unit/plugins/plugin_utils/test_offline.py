@@ -15,12 +15,13 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import helm_releases
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import DIGEST, ORIGIN, REMOTE, Revision, decide
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import DIGEST, ORIGIN, REMOTE, Revision, decide
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import oci_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import oci_images
 from ansible_collections.quorum.kubeadm.plugins.modules import used_images_info
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout, bundle_offers, chart_source, cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents, bundle_layout, bundle_offers, cluster_bundle
 
 from ...samples import image_archive
 from ...task_files import ROOT

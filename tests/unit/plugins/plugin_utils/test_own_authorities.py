@@ -20,8 +20,8 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from ansible_collections.quorum.kubeadm.plugins.filter.trust_anchors import trust_anchors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, client_context
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.authority import forbidden, parse
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT, form_faults, own_authorities, problems, with_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.authority import forbidden, parse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import INPUT, form_faults, own_authorities, problems, with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 
 from ...company import MIDDLE, OWN, ROOT, SIBLING, Issued

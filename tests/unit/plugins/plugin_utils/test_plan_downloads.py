@@ -11,9 +11,9 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import cluster_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 
 from .test_cluster_plan import at, request
 from .test_upgrade_paths import LISTED, old

@@ -13,9 +13,9 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_visits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_reached
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_checks import check_reached
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 from ...test_layout import PLUGINS, imported_by
@@ -94,7 +94,7 @@ def test_the_packages_are_the_registered_procedures():
 
 def shared_files():
     files = [path for folder in ("plugin_utils", "action", "filter", "lookup", "callback") for path in (PLUGINS / folder).rglob("*.py")]
-    return [path for path in files if path.parent.parent != PACKAGES and "_states" not in path.parts]
+    return [path for path in files if path.parent.parent != PACKAGES and "states" not in path.parts]
 
 
 def names_in(nodes):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, merged, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import Visit, costs, failure_reasons, lines, merged, shifted
 
 CLOSED = "object: closed"
 Records = list[list[Any]]

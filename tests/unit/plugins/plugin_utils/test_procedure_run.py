@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run, judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run, judge, this_run
 
 # proc_pid_stat(5): the name in parentheses may contain anything, the 22nd field is when the process started.
 STAT = "{number} (ansible-play) book) S 1 4711 4711 34816 4711 4194304 1 2 3 4 5 6 7 8 20 0 1 0 {started} 13094912 912 18446744073709551615\n"

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.guide.procedure import GUIDE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.procedure import REBOOT

@@ -10,8 +10,8 @@ import itertools
 from hypothesis import given, seed
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import etcd_verdict
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import visits, walking_order
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import etcd_verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import visits, walking_order
 
 from .test_cluster_plan import CONTROL_PLANES
 from .test_encryption import NEW, NEWEST, OLD, PLAIN, Cluster, by, keys, secrets, steps_of

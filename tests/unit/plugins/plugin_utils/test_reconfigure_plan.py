@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import admission
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import admission
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
 from ...task_files import ROOT, read

@@ -13,14 +13,15 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, manifest_source, package_repository
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest, manifest_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import Started
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
 from ...samples import condition
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, WORKERS, at, living, node, request

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import referring_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.feature_use import find, is_ambiguous
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.feature_use import find, is_ambiguous
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import referring_pods
 
 from .test_upgrade_paths import LISTED, old, refusals, upgrade
 

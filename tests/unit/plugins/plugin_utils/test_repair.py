@@ -14,19 +14,19 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_repair
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity as reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lock
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, diagnoses, dns_and_api
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, Cause, Rank, Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import this_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity as reader
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import rounds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.causes import arranged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair import activity, diagnoses, dns_and_api
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import ETCD_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
 from ..action.conftest import run_action
 from .test_cluster_plan import LEASE, at, plan, request

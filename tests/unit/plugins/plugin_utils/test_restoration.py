@@ -15,14 +15,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.edited_containerd import left_alone
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.edited_containerd import left_alone
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, lacking_keys, place, revision_bump
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps, worker

@@ -16,13 +16,14 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_node, restored_trust
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import ArchiveName, short_hash, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, restored_trust
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin as pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import history
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, PKI
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, short_hash, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin as pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import history
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, PKI
 from ansible_collections.quorum.kubeadm.plugins.modules.restored_trust import work
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import newest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.rotations import as_restored

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, layout_in, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import plan as restore_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, with_encryption

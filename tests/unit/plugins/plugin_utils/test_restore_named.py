@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import with_endpoint
 
 from .test_cluster_plan import CLUSTER, LEASE, LEAVING, OURS, WORKERS, control_plane, living, node, request, worker

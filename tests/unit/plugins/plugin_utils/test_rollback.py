@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import COMPONENTS
 
 from .test_cluster_plan import CONTROL_PLANES, LEASE, SIX, at, node, request
 from .test_restoration import SNAPSHOT as ARCHIVE

@@ -13,9 +13,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin, validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.files import trusted
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import turned_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import turned_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin, validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotation.files import trusted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 
 from ...company import ROOT, Issued

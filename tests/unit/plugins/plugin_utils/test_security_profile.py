@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_POLICY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.api_server_files import AUDIT_POLICY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
 from .test_cluster_plan import CLUSTER, LEAVING, PLAIN_NODES, living, plan

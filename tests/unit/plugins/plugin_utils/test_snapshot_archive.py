@@ -19,10 +19,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecret
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import (
     Archive,
     Contents,
     Description,
@@ -33,6 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_a
     write,
     written,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 ANSWER = gzip.decompress((Path(__file__).parents[2] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
 SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))

@@ -17,15 +17,15 @@ from typing import NamedTuple
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.table import ROLLING, STATES, check_states
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import plan as restore_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import ROLLING, STATES, check_states
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 from ansible_collections.quorum.kubeadm.tests import reference_pages
 
 from . import test_change_endpoint as endpoints

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.objects import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.stored_documents import FROM_CONFIGURATION, without_damaged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.objects import diagnose
 
 from .test_causes_objects import facts
 from .test_cluster_plan import Refused, at, plan

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import read_condition
 
 from .test_cluster_plan import CLUSTER, living, plan
 

@@ -11,8 +11,8 @@ from itertools import combinations
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES
 
 from ...ansible_programs import PRELOAD, run_in
 from ...task_files import ROOT, plays_of

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
 
 from .test_cluster_plan import CONTROL_PLANES, living
 from .test_kubeadm_settings import MANIFEST, on_control_planes, pasted, world

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import NodeVersions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, next_upgrade, path_problems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import NodeVersions
 
 from .test_cluster_plan import at, plan
 

@@ -12,11 +12,12 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import edits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
 from .test_cluster_plan import CONTROL_PLANES, FACTS, RUN, SIX, node, plan, request, with_etcd
 

@@ -14,13 +14,13 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import ARCHIVED, read_scheduled
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import ArchiveName, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ARCHIVED, read_scheduled
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, surplus
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults import upkeep
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._defaults.upkeep import BACKUPS, DEFRAGMENTATION, OFF_SITE, RENEWAL
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults import upkeep
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS, DEFRAGMENTATION, OFF_SITE, RENEWAL
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
 from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out

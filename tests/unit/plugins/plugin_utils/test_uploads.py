@@ -14,16 +14,17 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import archive
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import status, uploader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import Bucket, Directory
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import ArchiveName
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_cluster
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_lock
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status, uploader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Bucket, Directory
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive, newest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import place
 from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out

@@ -14,15 +14,15 @@ from typing import Any
 import pytest
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls import logins
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden, is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import holds_urls, read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.logins import restored
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import documents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import restored
 
 from .test_cluster_plan import request
 

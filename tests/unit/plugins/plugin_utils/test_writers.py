@@ -14,21 +14,22 @@ from unittest.mock import patch
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import destination
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, file_parts, step_records, text_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import host_pods, hosts_change, hosts_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing, kubeadm_run, owners_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal import status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle import bundle_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import certificate_renewal, issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal import status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups, host_pods, hosts_change, hosts_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run, owners_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, node_state, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lock
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import bundle_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files, node_state, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import destination
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig, snapshot_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import snapshot_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import result
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import result
 
 SOURCE = node_state.ADMIN_KUBECONFIG
 TEXT = "#!/bin/sh\nprintf v4.0.0\n"
