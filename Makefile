@@ -82,8 +82,9 @@ linters: tools
 	mypy
 	antsibull-changelog lint
 
-sanity: tools ## Run ansible-test sanity with Python 3.9 to 3.14, and Galaxy's importer
+sanity: tools ## Run ansible-test sanity and Galaxy's importer
 	tests/run_sanity
+	tests/run_sanity --test pylint
 	$(LESS_GC) tests/import_to_galaxy
 
 unit: setup ## Run the unit tests, and skip none (needs root or sudo)
@@ -109,12 +110,8 @@ bench: setup-upgrade ## Run the benchmarks
 	.venv/bin/python bench/forwarding
 	.venv/bin/python bench/bundle
 
-compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
+compat: check-tools ## Run the unit tests of the hosts' code with Python 3.9
 	tests/run_compat
-
-.PHONY: interfaces
-interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core (needs root or sudo)
-	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces
 
 docs: tools ## Build the site of the manual, with search and the reference of roles, modules and filters
 	$(LESS_GC) tests/build_docs

@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.22.0"
 
 plugin_routing:
   # All that have no action of their own.

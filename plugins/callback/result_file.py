@@ -34,6 +34,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
+from ansible.module_utils.secrets import mask_secrets
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import callback_events as events
@@ -42,12 +43,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import outc
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.journal import POINTS_UP
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.result import Result, Status, with_texts, write
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import clean
-
-# From 2.22 on, Ansible hides the secrets that it knows when it prints, which is after this callback has taken the text.
-try:
-    from ansible.module_utils.secrets import mask_secrets
-except ImportError:
-    mask_secrets = str
 
 WARNING = "[WARNING]: "
 ERROR = "[ERROR]: "

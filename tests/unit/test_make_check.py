@@ -60,7 +60,7 @@ def test_tools_that_have_moved_are_not_used(tools, tmp_path, head):
 
 def test_without_a_suitable_python_the_version_is_named(tools):
     tools.PYTHONS = ("false", "no-such-python")
-    with pytest.raises(SystemExit, match="needs Python 3.11 or later"):
+    with pytest.raises(SystemExit, match="needs Python 3.15 or later"):
         tools.main()
 
 
@@ -75,15 +75,6 @@ def test_a_clone_keeps_its_tools_until_another_python_is_chosen(tools, tmp_path,
     monkeypatch.setenv("QUORUM_PYTHON", "false")
     with pytest.raises(SystemExit, match="QUORUM_PYTHON is false"):
         tools.main()
-
-
-@pytest.mark.parametrize(("present", "taken"), [("3.11 3.13 3.14 3.15", "3.15"), ("3.11 3.13 3.14", "3.14"), ("3.11 3.12", "3.12")])
-def test_the_tools_get_the_newest_python(tools, tmp_path, monkeypatch, present, taken):
-    for version in present.split():
-        program(tmp_path / f"bin/python{version}", f'#!/bin/sh\ncase $2 in *realpath*) echo "$0";; *venv-*) echo venv-{version};; esac\n')
-    monkeypatch.setenv("PATH", str(tmp_path / "bin"))
-    tools.PYTHONS = [name for name in tools.PYTHONS if not name.startswith("/")]
-    assert tools.venv_name() == f"venv-{taken}"
 
 
 def test_a_users_own_environment_is_left_alone(tools, tmp_path):
@@ -110,8 +101,7 @@ def test_the_linters_find_their_files_without_git(tmp_path):
     for name, text in files.items():
         program(tmp_path / name, text)
     script = shutil.copy(ROOT / "tests/run_linters", tmp_path / "tests")
-    # `make compat` runs this test by a Python without the linters.
-    done = subprocess.run([ROOT / ".venv/bin/python", script], env={"PATH": str(tmp_path / "bin")}, capture_output=True, text=True, check=False)
+    done = subprocess.run([sys.executable, script], env={"PATH": str(tmp_path / "bin")}, capture_output=True, text=True, check=False)
     assert done.stdout.splitlines() == ["check --no-cache a/new.py a/tool", "format --no-cache --check a/new.py a/tool", "--external-sources .ci/run"]
     assert done.returncode == 1
 

@@ -79,7 +79,7 @@ def test_a_changed_ansible_is_refused_before_anything_is_sent(tmp_path, monkeypa
     assert status and reason in output and secrecy.ADVICE in output, output
 
 
-@pytest.mark.parametrize(("version", "trials"), [(f"{secrecy.TESTED[1]}.9", 0), ("2.100.0b1", 1)])
+@pytest.mark.parametrize(("version", "trials"), [(f"{secrecy.TESTED}.9", 0), ("2.100.0b1", 1)])
 def test_without_verbosity_only_a_newer_version_is_tried_and_only_once(tmp_path, monkeypatch, version, trials):
     tried = []
     monkeypatch.setattr(secrecy, "__version__", version)
@@ -88,9 +88,8 @@ def test_without_verbosity_only_a_newer_version_is_tried_and_only_once(tmp_path,
     assert [len(secrecy.problems()), len(secrecy.problems()), len(tried)] == [trials] * 3
 
 
-def test_the_versions_that_count_as_tested_are():
-    (ends,) = re.findall(r"(?m)^ends=\((.*)/.* (.*)/.*\)", (ROOT / "tests/run_compat").read_text(encoding="utf-8"))
-    assert ends == secrecy.TESTED
+def test_the_version_that_counts_as_tested_is():
+    assert secrecy.__version__.startswith(f"{secrecy.TESTED}.")
 
 
 def test_only_guarded_code_hides_secrets():

@@ -74,7 +74,7 @@ def _plain(value: Any) -> Any:
 
 def _failed_items(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:
     items = result.get("results")
-    # From ansible-core 2.21 on, a failed item has only `exception`.
+    # A failed item has only `exception`.
     return [one for one in items if isinstance(one, Mapping) and any(map(one.get, ("failed", "unreachable", "exception")))] if isinstance(items, list) else []
 
 

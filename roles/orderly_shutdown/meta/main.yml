@@ -5,7 +5,7 @@ galaxy_info:
   author: Quorum contributors
   description: Lead traffic away from a host when it shuts down
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm, trixie]

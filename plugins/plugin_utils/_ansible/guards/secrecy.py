@@ -21,9 +21,8 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 
-# The oldest and the newest of tests/run_compat.
-TESTED = ("2.19", "2.22")
-ADVICE = f"update quorum.kubeadm, or install a version that it is tested with, {' to '.join(TESTED)}, such as: pip install 'ansible-core~={TESTED[0]}.0'"
+TESTED = "2.22"
+ADVICE = f"update quorum.kubeadm, or install the version that it is tested with: pip install 'ansible-core~={TESTED}.0'"
 TIMEOUT = 300
 _SECRETS = {"secret-of-a-command": "the output of commands", "secret-of-a-result": "the results of tasks"}
 _ACTION = """
@@ -41,7 +40,7 @@ def _trial(directory: Path) -> str:
     """Return what is wrong, or nothing. The user's settings are left out: they would reach the real inventory, log and callbacks."""
     (directory / "secrecy_trial.py").write_text(_ACTION, encoding="utf-8")
     (directory / "ansible.cfg").touch()
-    # sh takes the place of ssh, so nothing is connected to. It fails, because only then does ansible-core 2.22 show any output.
+    # sh takes the place of ssh, so nothing is connected to. It fails, because only then does Ansible show any output.
     echo = "-c 'read line; echo $line; echo $line >&2; exit 1'"
     settings = {"CONFIG": "ansible.cfg", "HOME": directory, "ACTION_PLUGINS": ".", "SSH_EXECUTABLE": "/bin/sh", "SSH_ARGS": echo}
     environment = {name: value for name, value in os.environ.items() if not name.lstrip("_").startswith("ANSIBLE_")}
@@ -66,7 +65,7 @@ def _minor(version: str) -> list[int]:
 
 def problems() -> list[Problem]:
     """The trial takes a second, once in a run. A run without -v on a tested version does without it."""
-    if not (Display().verbosity or constants.LOG_VERBOSITY or _minor(__version__) > _minor(TESTED[1])):
+    if not (Display().verbosity or constants.LOG_VERBOSITY or _minor(__version__) > _minor(TESTED)):
         return []
     # All processes of a run share this directory, and Ansible deletes it at the end.
     with open(Path(constants.DEFAULT_LOCAL_TMP, "quorum-secrecy"), "a+", encoding="utf-8") as verdict:

@@ -17,16 +17,14 @@ from unittest import mock
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
-from ansible.release import __version__
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 
 from ...machines import lay_out
 
-# From ansible-core 2.21 on, what a module was called with is in its result only when it is told so; before, it does not know the word.
-CORE = tuple(map(int, __version__.split(".")[:2]))
-SHOWS_ARGUMENTS = {"_ansible_inject_invocation": True} if CORE >= (2, 21) else {}
+# Otherwise a module's result does not have what it was called with.
+SHOWS_ARGUMENTS = {"_ansible_inject_invocation": True}
 
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
 
@@ -74,10 +72,9 @@ RunModule = Callable[..., dict[str, Any]]
 
 
 def masked(printed: str, secrets: set[str]) -> dict[str, Any]:
-    """A result as it is shown. From ansible-core 2.22 on, the controller hides the values of arguments with no_log; before, the module does."""
-    if CORE >= (2, 22):
-        for secret in sorted(filter(None, (str(one).strip() for one in secrets)), key=len, reverse=True):
-            printed = printed.replace(json.dumps(secret)[1:-1], "********")
+    """A result as it is shown: the controller hides the values of arguments with no_log."""
+    for secret in sorted(filter(None, (str(one).strip() for one in secrets)), key=len, reverse=True):
+        printed = printed.replace(json.dumps(secret)[1:-1], "********")
     return {key: value for key, value in json.loads(printed).items() if key != "_ansible_new_secrets"}
 
 
