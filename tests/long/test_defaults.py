@@ -19,6 +19,7 @@ from harness.machines import CONTROL_PLANES, CP1, W1
 
 RELEASE = "81131ce6"
 NODES = (*CONTROL_PLANES, W1)
+MEASURE = "tests/long/files/measure.yml"
 PLANTED = "planted-in-a-secret-6f1c"
 LEFT_TO_DO, BY_CHOICE = "backup off the control planes", "pods use the endpoint"
 
@@ -65,14 +66,22 @@ def no_pod_deleted():
     assert containers <= repair.application_containers(NODES)
 
 
-def take_the_changelogs_steps(cluster, *words, encrypts=True):
+def assert_no_request_failed(run):
+    checks.assert_no_request_lost(run)
+    assert [one.line for one in checks.totals(run) if one.reads.failed or one.writes.failed or one.service.failed] == []
+
+
+def take_the_changelogs_steps(cluster, *words, encrypts=True, **endpoint):
+    measured = {"measured_service_port": client.SERVED_PORT}
+    by_role = {**measured, **endpoint, "measured_ca_certificate": CP1.read("/etc/kubernetes/pki/ca.crt")}
     with no_pod_deleted():
-        before = {node: node.running("kube-apiserver") for node in CONTROL_PLANES}
+        before = {node: node.process_ids() for node in NODES}
+        cluster.run(MEASURE, *words, step="start", **by_role)
         cluster.run("site", *words).says("^These protections are off:")
-        assert {node: node.running("kube-apiserver") for node in CONTROL_PLANES} == before
+        assert_no_request_failed(cluster.run(MEASURE, *words, step="stop", **by_role))
+        assert {node: node.process_ids() for node in NODES} == before
         for playbook in ("reconfigure", "rotate_encryption_key")[: 1 + encrypts]:
-            run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT))
-            assert [one.line for one in checks.totals(run) if one.reads.failed or one.writes.failed or one.service.failed] == []
+            assert_no_request_failed(cluster.run(playbook, *words, **measured))
     checks.assert_changed_nothing(cluster.run("site", *words))
 
 
@@ -141,34 +150,35 @@ def test_one_file_builds_a_cluster_behind_a_load_balancer_whose_check_is_observe
 
 
 @pytest.mark.needs(nodes=NODES, built=False)
-def test_a_cluster_of_the_required_inputs_gets_them_and_its_archive_restores(cluster, vault, tmp_path):
+def test_a_cluster_of_the_required_inputs_gets_them(cluster, tmp_path):
     cluster.build_with(export(RELEASE, tmp_path / "release"), {}, NODES)
+    plant()
+    cluster.use(ROOT)
+    take_the_changelogs_steps(cluster)
+    assert_protected()
+    assert protections_off(cluster) == {LEFT_TO_DO, BY_CHOICE}
+
+
+@pytest.mark.needs(nodes=NODES, built=False)
+def test_a_cluster_of_the_earlier_example_gets_them_and_its_archive_restores(cluster, vault, tmp_path):
+    release = export(RELEASE, tmp_path / "release")
+    cluster.build_with(release, load(release / "inventories/onprem/group_vars/all/availability.yml"), NODES)
     plant()
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
     cluster.use(ROOT)
     take_the_changelogs_steps(cluster)
     assert_protected()
-    assert protections_off(cluster) == {LEFT_TO_DO, BY_CHOICE}
+    assert protections_off(cluster) == {LEFT_TO_DO}
     restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
     assert cluster.run("verify").lines("^✗") == []
-
-
-@pytest.mark.needs(nodes=NODES, built=False)
-def test_a_cluster_of_the_earlier_example_gets_them(cluster, tmp_path):
-    release = export(RELEASE, tmp_path / "release")
-    cluster.build_with(release, load(release / "inventories/onprem/group_vars/all/availability.yml"), NODES)
-    plant()
-    cluster.use(ROOT)
-    take_the_changelogs_steps(cluster)
-    assert_protected()
-    assert protections_off(cluster) == {LEFT_TO_DO}
 
 
 @pytest.mark.needs(by_hand=by_hand.GUIDED)
 def test_an_adopted_cluster_gets_them_and_keeps_its_own_encryption(cluster, vault):
     plant()
     by_hand.adopt(cluster, vault)
-    take_the_changelogs_steps(cluster, vault, encrypts=False)
+    endpoint = {"measured_clients": {"w1": by_hand.VIP}, "measured_endpoint_name": by_hand.VIP, "measured_endpoint_port": by_hand.PORT}
+    take_the_changelogs_steps(cluster, vault, encrypts=False, **endpoint)
     assert_protected()
     assert {value.split(b":")[4] for value in client.stored_secrets().values()} == {b"key1"}
     assert protections_off(cluster, vault) == {LEFT_TO_DO}

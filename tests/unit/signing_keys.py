@@ -22,7 +22,7 @@ class Gpg:
 
     def __call__(self, *words: str, days_ago: float = 0) -> str:
         options = ["--homedir", self.home, "--batch", "--yes", "--passphrase", "", "--faked-system-time", f"{time.time() - days_ago * DAY:.0f}"]
-        return subprocess.run(["gpg", *options, *words], check=True, capture_output=True, text=True).stdout
+        return subprocess.check_output(["gpg", *options, *words], text=True)
 
     def make(self, lifetime: str, days_ago: float = 0, algorithm: str = "ed25519") -> str:
         """Return the new key's fingerprint."""

@@ -1,25 +1,7 @@
 ---
 # With `step` start: starts the measuring client, and gives the certificates a `lifetime` that a plan would refuse. With stop: reports what the client saw.
 - name: Measure
-  hosts: w1
-  gather_facts: false
-  tasks:
-    - name: Start or stop the client
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.measured
-        tasks_from: "{{ step }}"
-      vars:
-        measured_serving: cp1
-        measured_clients: {w1: "{{ cluster_endpoint_address }}"}
-        measured_endpoint_name: "{{ cluster_endpoint_name }}"
-        measured_keep_connections: true
-
-    - name: Report
-      quorum.kubeadm.procedure_report:
-        visited: []
-        clients: [w1]
-        measured: "{{ measured_records.results }}"
-      when: step == 'stop'
+  ansible.builtin.import_playbook: measure.yml
 
 - name: Shorten the life of certificates
   hosts: "{{ (step | default('') == 'start') | ternary('control_planes:workers', []) }}"
