@@ -6,7 +6,7 @@
     procedure: change_endpoint
 
 - name: Test the network for the new endpoint
-  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -100,7 +100,7 @@
   when: not ansible_check_mode
 
 - name: Print the next steps
-  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

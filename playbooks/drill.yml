@@ -6,7 +6,7 @@
     procedure: drill
 
 - name: Run the failover drill
-  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

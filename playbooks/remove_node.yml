@@ -6,7 +6,7 @@
     procedure: remove_node
 
 - name: Check that the unreachable nodes are down
-  hosts: "{{ ['control_planes', 'workers'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -84,7 +84,7 @@
     procedure: remove_node
 
 - name: Print the next steps
-  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
   gather_facts: false
   tasks:
     - name: Print the next steps

@@ -70,7 +70,7 @@
     procedure: renew_certificates
 
 - name: End the exemption from admission rules
-  hosts: "{{ ['control_planes', 'workers'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -37,7 +37,7 @@
     round: _again
 
 - name: Print the next steps
-  hosts: "{{ ['control_planes', 'workers'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   tasks:
     - name: Print the next steps

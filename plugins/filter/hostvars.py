@@ -10,8 +10,10 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import cluster_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.former_addresses import gone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import failures
 
@@ -52,11 +54,9 @@ def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list
     return [str(host) for host in scope["hosts"][play]] if scope else []
 
 
-def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "control_planes:workers:proxies") -> list[str]:
+def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = ":".join(Groups._fields)) -> list[str]:
     """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
-    # Ansible warns of a group that does not exist.
-    groups = stored_once(hostvars, "groups")
-    pattern = ":".join(group for group in pattern.split(":") if group in groups) or pattern
+    pattern = ":".join(cluster_groups(stored_once(hostvars, "groups"), pattern.split(":"))) or pattern
     return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]
 
 
@@ -106,6 +106,7 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {
+            "cluster_groups": cluster_groups,
             "failed_visits": failed_visits,
             "hosts_in_scope": hosts_in_scope,
             "node_names": node_names,

@@ -124,9 +124,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             for warning in [*map(str, encodings), *inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
                 Display().warning(warning)
         # Variables of the inventory are not known yet, so the first play skips these hosts if the topology does not use them.
-        there = (variables or {}).get("groups", {})
-        # Ansible warns of a group that does not exist.
-        return [":".join(group for group in (*Groups._fields, "etcd") if there.get(group)) or Groups._fields[0]]
+        there = inventory_groups.cluster_groups((variables or {}).get("groups", {}), inventory_groups.CANDIDATES)
+        return [":".join(there) or Groups._fields[0]]
 
     def _unreadable(self, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> Iterator[Problem]:
         """Files of variables that Ansible is going to read for hosts of the cluster, and cannot: its own error does not say where they are."""

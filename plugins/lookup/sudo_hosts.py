@@ -35,13 +35,13 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import CANDIDATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.settings import needing_sudo
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped
     """Includes hosts outside --limit, to which tasks are delegated."""
 
     def run(self, terms: Sequence[str], variables: Mapping[str, Any], **kwargs: Any) -> list[str]:
-        hosts = dict.fromkeys(str(host) for group in (*Groups._fields, "etcd") for host in variables["groups"].get(group, ()))
+        hosts = dict.fromkeys(str(host) for group in CANDIDATES for host in variables["groups"].get(group, ()))
         return needing_sudo(hosts, variables["hostvars"])

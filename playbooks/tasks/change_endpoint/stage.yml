@@ -1,7 +1,7 @@
 ---
 # One stage that is not a visit: runs the task file `stage` on the hosts that the plan lists for it, unless something has failed before.
 - name: "{{ title | default('Run a stage') }}"
-  hosts: "{{ ['control_planes', 'workers', 'proxies'] | select('in', groups | default([])) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -26,6 +26,8 @@ _MEANT = {name: group for group, names in OTHER_NAMES.items() for name in names.
 # Words around such a name that do not change its meaning: worker_nodes, k8s-masters.
 _AFFIXES = re.compile("^(k8s|k3s|rke2?|kube|kubernetes|cluster)_|_(nodes?|hosts?|servers?|machines?|group)$")
 WANTED = "put the hosts into the groups control_planes and workers"
+# The group etcd is the cluster's only with a dedicated topology, which the plan finds out.
+CANDIDATES = (*Groups._fields, "etcd")
 
 
 class Started(NamedTuple):
@@ -40,6 +42,11 @@ class Started(NamedTuple):
     skip_tags: Sequence[str] = ()
     start_at_task: str = ""
     """The last three are empty where the playbook is one of the user's own, which may have tags and tasks of its own."""
+
+
+def cluster_groups(groups: Mapping[str, Sequence[str]], names: Sequence[str] = Groups._fields) -> list[str]:
+    """Return those of the named groups that have hosts. Ansible warns of a host pattern with a group that does not exist."""
+    return [name for name in names if groups.get(name)]
 
 
 def meant(name: str) -> str | None:
