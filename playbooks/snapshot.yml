@@ -31,7 +31,7 @@
             host: "{{ source }}"
             ca_hash: "{{ hostvars[source].found.node.ca_hash }}"
             directory: "{{ plan.inputs.snapshot_directory }}"
-            keep: "{{ plan.inputs.snapshot_keep or 7 }}"
+            keep: "{{ plan.retention.archives }}"
             encrypt: "{{ plan.encrypts_archive }}"
       always:
         - name: Remove the snapshot from the control plane

@@ -264,6 +264,16 @@ plan:
     drains:
       description: Whether the procedure moves the pods of a node away before it works on it.
       type: bool
+    replacement:
+      description: >-
+        C(first), whether a Deployment of one replica gets its new pod before the old one is evicted, and C(fall_back), whether that may yield to a plain
+        eviction.
+      type: dict
+    retention:
+      description: >-
+        How many C(archives) the controller keeps, how many scheduled C(snapshots) each host keeps (0 to keep them by age), and how many C(uploads) the
+        destination keeps (0 for all) besides one a day for C(upload_days).
+      type: dict
     lease:
       description: >-
         C(run), the name of this run, by which it holds the Lease, whether an earlier run has C(left) it, and C(takes_over), the name of that run, or nothing

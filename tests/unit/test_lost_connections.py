@@ -49,7 +49,6 @@ INPUTS = {
     "measure": False,
     "drain_timeout": 1,
     "drain_job_timeout": 1,
-    "drain_replace_first": False,
     "orderly_shutdown": False,
     "pod_network_timeout": 1,
     "pod_subnets": [],
@@ -113,6 +112,7 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "todo": [],
         "change_endpoint": None,
         "drains": True,
+        "replacement": {"first": False, "fall_back": False},
     }
     variables = {
         "ansible_ssh_executable": "./ssh",

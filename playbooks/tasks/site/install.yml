@@ -34,7 +34,7 @@
     rolespec_validate: false
   vars:
     etcd_snapshots_schedule: "{{ plan.inputs.snapshot_schedule }}"
-    etcd_snapshots_keep: "{{ plan.inputs.snapshot_keep or 0 }}"
+    etcd_snapshots_keep: "{{ plan.retention.snapshots }}"
   # Also where the schedule of an earlier run is to go.
   when: node.runs_etcd and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
 
@@ -46,8 +46,8 @@
     snapshot_uploads_destination: "{{ plan.inputs.snapshot_destination }}"
     snapshot_uploads_schedule: "{{ plan.inputs.snapshot_schedule }}"
     snapshot_uploads_recipients: "{{ plan.inputs.snapshot_recipients }}"
-    snapshot_uploads_keep: "{{ 30 if plan.inputs.snapshot_destination_keep is none else plan.inputs.snapshot_destination_keep }}"
-    snapshot_uploads_days: "{{ 30 if plan.inputs.snapshot_destination_keep is none else 0 }}"
+    snapshot_uploads_keep: "{{ plan.retention.uploads }}"
+    snapshot_uploads_days: "{{ plan.retention.upload_days }}"
     snapshot_uploads_bundle_path: "{{ node.bundle_path }}"
     snapshot_uploads_node: "{{ found.node }}"
     # Past the plan, which holds no secret.

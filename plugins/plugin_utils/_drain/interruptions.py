@@ -25,8 +25,8 @@ def questions(plan: Mapping[str, Any], procedure: Procedure, hosts: Collection[s
     nodes = [plan["visits"][host]["name"] for host in hosts if plan["visits"][host]["enters"] and not plan["visits"][host].get("keeps_pods")]
     if not nodes or not (plan["drains"] or plan["leaving"] or UPDATE_SYSTEM in procedure.words):
         return None
-    first = plan["inputs"]["drain_replace_first"]
-    return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": first is not False, "fall_back": first is None}
+    first, fall_back = plan["replacement"]["first"], plan["replacement"]["fall_back"]
+    return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": first, "fall_back": fall_back}
 
 
 def _fails_jobs(plan: Mapping[str, Any]) -> bool:

@@ -62,6 +62,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
     PlannedBackend,
     PlannedNode,
     ProxyPorts,
+    Replacement,
+    Retention,
     Vrrp,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles, Procedure
@@ -72,6 +74,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.package_p
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 
 PAUSE_TAGS = {number: row.pause for number, row in MINORS.items()}
+# What is kept unless an input says how many.
+KEPT_ARCHIVES, KEPT_UPLOADS, KEPT_UPLOAD_DAYS = 7, 30, 30
 
 
 class RefusedPlan(RefusedValue):
@@ -226,6 +230,16 @@ def _ways(situation: Situation, balancer: Balancer, places: Mapping[str, list[Pl
     return {host: [way for way, wanted in ways.items() if wanted] for host, ways in every.items() if any(ways.values())}
 
 
+def _retention(situation: Situation) -> Retention:
+    keep, uploads = situation.inputs.snapshot_keep, situation.inputs.snapshot_destination_keep
+    return Retention(
+        archives=keep or KEPT_ARCHIVES,
+        snapshots=keep or 0,
+        uploads=KEPT_UPLOADS if uploads is None else uploads,
+        upload_days=KEPT_UPLOAD_DAYS if uploads is None else 0,
+    )
+
+
 def _ca_certificate(situation: Situation) -> str:
     """The certificate of the cluster's CA, as far as there is one before this run."""
     restored = situation.request.restoration
@@ -325,6 +339,8 @@ def _plan(request: Request) -> Plan:
         expired=expired_nodes.expired(situation),
         notes=_notes(situation),
         drains=_drains(situation),
+        replacement=Replacement(first=inputs.drain_replace_first is not False, fall_back=inputs.drain_replace_first is None),
+        retention=_retention(situation),
         lease=_lease(situation),
         words=dict(request.words),
         revoke=_has_to_revoke(situation),

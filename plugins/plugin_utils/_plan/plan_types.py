@@ -204,6 +204,22 @@ class PlannedLease(TypedDict):
     waits_for: list[str]
 
 
+class Replacement(TypedDict):
+    """Whether a Deployment of one replica gets its new pod before the old one is evicted, and whether that may yield to a plain eviction."""
+
+    first: bool
+    fall_back: bool
+
+
+class Retention(TypedDict):
+    """How many backups are kept; see RETURN of the module cluster_plan."""
+
+    archives: int
+    snapshots: int
+    uploads: int
+    upload_days: int
+
+
 class Charts(TypedDict):
     """What the plan knows of Helm releases. The user's own may contain secrets."""
 
@@ -245,6 +261,8 @@ class Plan(TypedDict):
     expired: Order
     notes: dict[str, str]
     drains: bool
+    replacement: Replacement
+    retention: Retention
     lease: PlannedLease
     words: dict[str, Any]
     revoke: bool

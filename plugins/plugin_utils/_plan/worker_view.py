@@ -18,7 +18,7 @@ HOST = f"{MARK}host{MARK}"
 # Of the plan: what is the same for all hosts, mappings by host, and lists of hosts.
 COMMON = (
     "backends ca_certificate containerd endpoint firewall.peers forwarding http_proxy initialise inputs kubeadm metrics.networks primary proxy_ports "
-    "proxy_timings restore vrrp"
+    "proxy_timings restore retention vrrp"
 ).split()
 BY_HOST = "etcd_hosts firewall.openings firewall.ssh_ports package_managers".split()
 HOST_LISTS = "reporters unnamed".split()

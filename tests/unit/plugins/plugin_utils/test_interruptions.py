@@ -222,3 +222,11 @@ def test_a_budget_that_waits_for_room_is_refused_in_the_schedulers_words():
     with pytest.raises(Refused, match="w1: cannot be drained: .*0/3 nodes are available: .* 2 Insufficient cpu"):
         planned_with("reboot", pods, [budget("db", 2, 1)])
     assert planned_with("reboot", pods, [budget("db", 2, 1, "CephCluster ceph")])["drains"]
+
+
+@pytest.mark.parametrize(("given", "first", "fall_back"), [(None, True, True), (True, True, False), (False, False, False)])
+def test_only_the_default_falls_back_to_an_eviction(given, first, fall_back):
+    made = plan(**{**asked("reboot"), "inputs": {"cluster_kubernetes_version": "1.37.2", "cluster_drain_replace_first": given}})
+    visits = questions(made, PROCEDURES["reboot"], ["w1"])
+    assert made["replacement"] == {"first": first, "fall_back": fall_back}
+    assert (visits["replace_first"], visits["fall_back"]) == (first, fall_back)

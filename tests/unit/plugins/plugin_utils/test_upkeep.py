@@ -202,3 +202,14 @@ def test_an_unencrypted_archive_is_a_warning(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
     made = plan(procedure="snapshot", inputs=NO_DIRECTORY, vault=vault, **existing())
     assert any("unencrypted" in line for line in made["warnings"]) is not vault
+
+
+@pytest.mark.parametrize(
+    ("inputs", "retention"),
+    [
+        ({}, {"archives": 7, "snapshots": 0, "uploads": 30, "upload_days": 30}),
+        ({"cluster_snapshot_keep": 3, "cluster_snapshot_destination_keep": 0}, {"archives": 3, "snapshots": 3, "uploads": 0, "upload_days": 0}),
+    ],
+)
+def test_a_number_of_backups_replaces_the_retention_by_age(inputs, retention):
+    assert plan(inputs=inputs)["retention"] == retention
