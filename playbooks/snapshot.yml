@@ -49,3 +49,9 @@
       # The archive is good all the same.
       failed_when: false
       ignore_unreachable: true
+      register: __snapshot_recorded
+
+    - name: Warn that the archive is not recorded
+      ansible.builtin.debug:
+        msg: "Warning: the archive is written, but {{ inventory_hostname }} has no record of it, so verify may not count it: {{ __snapshot_recorded.msg }}"
+      when: __snapshot_recorded.msg is defined
