@@ -2,13 +2,8 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.look.
 # Gathers facts about the hosts and the cluster, and makes the plan for `procedure` from them and the inputs.
 # Every playbook that users run begins with it, except adopt, bundle and support_archive.
-- name: Gather facts and plan
-  hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
-  gather_facts: false
-  tasks:
-    # In a play of its own: add_host puts hosts outside --limit among those of the play that it runs in.
-    - name: Decide on sudo
-      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
+- name: Decide on sudo
+  ansible.builtin.import_playbook: sudo.yml
 
 - name: Gather facts and plan
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.

@@ -1,12 +1,7 @@
 ---
 # Writes versions, the plan, states and logs of all hosts into one file on the controller, without secrets: docs/operations/support-archive.md.
-- name: Write a support archive
-  hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
-  gather_facts: false
-  tasks:
-    # In a play of its own: add_host puts hosts outside --limit among those of the play that it runs in.
-    - name: Decide on sudo
-      ansible.builtin.import_tasks: tasks/nodes/sudo.yml
+- name: Decide on sudo
+  ansible.builtin.import_playbook: sudo.yml
 
 - name: Write a support archive
   hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"

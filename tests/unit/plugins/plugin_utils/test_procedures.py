@@ -21,10 +21,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_c
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
+from ansible_collections.quorum.kubeadm.tests.unit.task_files import plays_of
 
 ROOT = Path(__file__).parents[4]
 # Those that no user starts are left out: what the others begin and end with, and what they include.
-PARTS = ("look.yml", "begin.yml", "visits.yml", "kubeconfig.yml", "end.yml", *(path.name for path in ROOT.glob("playbooks/site_*.yml")))
+PARTS = ("sudo.yml", "look.yml", "begin.yml", "visits.yml", "kubeconfig.yml", "end.yml", *(path.name for path in ROOT.glob("playbooks/site_*.yml")))
 # It writes the inventory that a procedure plans from.
 WITHOUT_INVENTORY = "adopt.yml"
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name not in (*PARTS, WITHOUT_INVENTORY)) + [ROOT / "lab/guide.yml"]
@@ -119,5 +120,6 @@ def test_a_word_that_does_not_belong_is_refused(procedure: Any, word: str, refus
 @pytest.mark.parametrize("name", ["look", "support_archive"])
 def test_sudo_is_decided_in_a_play_of_its_own(name):
     """add_host puts the hosts outside --limit among those of its play, where the plan would miss their facts."""
-    first, *_ = read(ROOT / f"playbooks/{name}.yml")
-    assert [task.get("ansible.builtin.import_tasks") for task in first["tasks"]] == ["tasks/nodes/sudo.yml"]
+    first, *_ = plays_of(f"{name}.yml")
+    assert ["ansible.builtin.add_host" in task for task in first["tasks"]] == [True]
+    assert first["name"] == plays_of("look.yml")[-1]["name"]
