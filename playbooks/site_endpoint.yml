@@ -9,8 +9,8 @@
 #   none.yml            no endpoint; clients use the only control plane
 #
 # These files share tasks/endpoint/proxies.yml, which runs the role haproxy, and name.yml, which writes /etc/hosts with the role endpoint.
-# For HAProxy's health checks, proxies.yml first creates the cluster CA (a part of kubeadm_init) and a health reporter on each control plane.
-# vip.yml also includes forwarder.yml, for cluster_forwarded_ports.
+# For HAProxy's health checks, proxies.yml first creates the cluster CA (a part of kubeadm_init) and runs the role health_reporter on each control plane.
+# vip.yml also runs the role port_forwarder, for cluster_forwarded_ports.
 # A load balancer is not set up here: site_prepare.yml has tested it. It may ask the same health reporters.
 - name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"

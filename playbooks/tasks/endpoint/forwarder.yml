@@ -2,8 +2,7 @@
 # Sets up, updates or removes the forwarder of this host, or of `forwarder_host`.
 - name: Configure the forwarded ports
   ansible.builtin.include_role:
-    name: quorum.kubeadm.haproxy
-    tasks_from: forwarder
+    name: quorum.kubeadm.port_forwarder
     # As for the roles that prepare the nodes: the plan has checked it.
     rolespec_validate: false
   vars:
@@ -12,9 +11,9 @@
     __facts: "{{ (__outside_limit[0] if __outside_limit else hostvars[__host].found).node if forwarder_host is defined else found.node }}"
     # An old virtual IP serves until change_endpoint removes it.
     __kept: "{{ old_virtual_ips | default(__facts.old_endpoint.virtual | default([])) }}"
-    haproxy_forwarded_ports: "{{ plan.forwarding.ports if plan.forwarding is defined and __host in plan.proxies else [] }}"
-    haproxy_forwarded_addresses: "{{ plan.inputs.forwarded_addresses or (plan.forwarding.addresses + __kept) | unique }}"
-    haproxy_forwarded_exclusive: "{{ plan.inputs.forwarded_addresses | length > 0 }}"
-    haproxy_forwarded_max_connections: "{{ plan.forwarding.max_connections }}"
-    haproxy_bundle_path: "{{ plan.proxies[__host].bundle_path }}"
-    haproxy_node: "{{ __facts }}"
+    port_forwarder_ports: "{{ plan.forwarding.ports if plan.forwarding is defined and __host in plan.proxies else [] }}"
+    port_forwarder_addresses: "{{ plan.inputs.forwarded_addresses or (plan.forwarding.addresses + __kept) | unique }}"
+    port_forwarder_exclusive: "{{ plan.inputs.forwarded_addresses | length > 0 }}"
+    port_forwarder_max_connections: "{{ plan.forwarding.max_connections }}"
+    port_forwarder_bundle_path: "{{ plan.proxies[__host].bundle_path }}"
+    port_forwarder_node: "{{ __facts }}"

@@ -4,20 +4,20 @@
 
 - name: Set up the API server health reporters
   ansible.builtin.include_role:
-    name: quorum.kubeadm.haproxy
-    tasks_from: health
+    name: quorum.kubeadm.health_reporter
+    # As for the roles that prepare the nodes: the plan has checked it.
+    rolespec_validate: false
   vars:
     __address: "{{ plan.nodes[inventory_hostname].address }}"
     __is_bound: "{{ {'name': 'bind-address', 'value': __address} in plan.kubeadm.cluster_configuration.apiServer.extraArgs | default([]) }}"
     # GCP addresses its checks to the load balancer's own address. The reporter asks the API server at the address at which it listens itself.
-    haproxy_health_address: "{{ ('::' if ':' in __address else '0.0.0.0') if plan.endpoint.balanced and not __is_bound else __address }}"
-    haproxy_health_port: "{{ plan.proxy_ports.etcd }}"
-    haproxy_backends: "{{ plan.backends }}"
-    haproxy_ca_certificate: "{{ plan.ca_certificate or hostvars[plan.primary].kubeadm_init_authority.ca_certificate }}"
-    haproxy_check_interval: "{{ 100 if plan.endpoint.balanced else plan.proxy_timings.check_interval }}"
+    health_reporter_address: "{{ ('::' if ':' in __address else '0.0.0.0') if plan.endpoint.balanced and not __is_bound else __address }}"
+    health_reporter_port: "{{ plan.proxy_ports.etcd }}"
+    health_reporter_ca_certificate: "{{ plan.ca_certificate or hostvars[plan.primary].kubeadm_init_authority.ca_certificate }}"
+    health_reporter_check_interval: "{{ 100 if plan.endpoint.balanced else plan.proxy_timings.check_interval }}"
     # Unlike HAProxy, a load balancer may have nowhere to go when all servers are slow. The API server gives its etcd as long.
-    haproxy_check_timeout: "{{ 2000 if plan.endpoint.balanced else plan.proxy_timings.check_timeout }}"
-    haproxy_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
+    health_reporter_check_timeout: "{{ 2000 if plan.endpoint.balanced else plan.proxy_timings.check_timeout }}"
+    health_reporter_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
   when: inventory_hostname in plan.reporters
 
 - name: Install and configure HAProxy

@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-# Written by roles/haproxy/files/api_health.py. The clock is the one that all processes share.
+# Written by roles/health_reporter/files/api_health.py. The clock is the one that all processes share.
 ASKED = "run/quorum-api-health.asked"
 
 

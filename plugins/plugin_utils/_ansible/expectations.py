@@ -34,8 +34,8 @@ SEPARATE: dict[str, dict[str, Any]] = {
 }
 # Those that tasks/site/compared.yml includes.
 COMPARED_ROLES = (
-    "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_init kubeadm_patches kubernetes metrics node "
-    "orderly_shutdown renewal_timer snapshot_uploads"
+    "containerd control_plane_files endpoint etcd_snapshots firewall haproxy health_reporter keepalived kubeadm_init kubeadm_patches kubernetes metrics "
+    "node orderly_shutdown port_forwarder renewal_timer snapshot_uploads"
 ).split()
 
 

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analys
 
 HEADS = ("", "forwarded ports", "address", "rounds", "median", "worst", "limit", "failed", "slow", "slowest")
 LEGEND = "Seconds until backends answered new connections again."
-# Before a planned move, forwarder-leaves of the role haproxy holds new connections back for up to so many seconds, while the open ones end.
+# Before a planned move, forwarder-leaves of the role port_forwarder holds new connections back for up to so many seconds, while the open ones end.
 HELD_BACK = {"active_router_drained": 1.5, "active_router_rebooted": 1.5}
 
 

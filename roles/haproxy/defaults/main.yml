@@ -42,7 +42,7 @@ haproxy_node: {}
 
 haproxy_bundle_path: ""
 
-# Of the entry point `forwarder`.
+# For the role port_forwarder, which the entry point `forwarder` runs.
 haproxy_forwarded_ports: []
 haproxy_forwarded_addresses: []
 haproxy_forwarded_exclusive: false

@@ -173,7 +173,7 @@ argument_specs:
     short_description: Forward the ports of applications with a second HAProxy
     version_added: 0.21.0
     description:
-      - Runs C(quorum-forwarder.service), which has its own limits, on a host on which the entry point C(main) has run. Installs nftables.
+      - Runs the role P(quorum.kubeadm.port_forwarder#role), on a host on which the entry point C(main) has run.
     author: Quorum contributors
     options:
       haproxy_forwarded_ports: *forwarded_ports

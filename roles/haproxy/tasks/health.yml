@@ -1,19 +1,13 @@
 ---
-- name: Health | Configure the health reporter
-  quorum.kubeadm.config_files:
-    files: "{{ __haproxy_health_files }}"
-    restart_units: ["{{ __haproxy_health_unit }}"]
-  # While one restarts, the others keep their API servers in use.
-  throttle: 1
-  register: __haproxy_health_configured
-
-- name: Health | Start the health reporter
-  ansible.builtin.systemd_service:
-    name: "{{ __haproxy_health_unit }}"
-    state: started
-    enabled: true
-    daemon_reload: true
-  when:
-    - (__haproxy_health_configured.idle_units + __haproxy_health_configured.missing_units) | length > 0
-    # In check mode a new host has no such service yet.
-    - not (ansible_check_mode and __haproxy_health_configured is changed)
+- name: Health | Run the role health_reporter
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.health_reporter
+    rolespec_validate: false
+  vars:
+    health_reporter_address: "{{ __haproxy_health_address }}"
+    health_reporter_port: "{{ __haproxy_health_port }}"
+    health_reporter_api_port: "{{ (haproxy_backends | selectattr('address', 'eq', __haproxy_health_address) | first | default({})).port | default(6443) }}"
+    health_reporter_ca_certificate: "{{ haproxy_ca_certificate }}"
+    health_reporter_check_interval: "{{ haproxy_check_interval }}"
+    health_reporter_check_timeout: "{{ haproxy_check_timeout }}"
+    health_reporter_check_certificate: "{{ haproxy_check_certificate }}"

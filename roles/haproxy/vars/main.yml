@@ -3,8 +3,6 @@
 __haproxy_packages: "{{ haproxy_node.system.packages | default('') }}"
 
 __haproxy_programs: /usr/local/libexec/quorum-kubeadm
-# Plain HTTP, for this host alone (listen-metrics-urls in cmd/kubeadm/app/phases/etcd/local.go).
-__haproxy_etcd_metrics_port: 2381
 __haproxy_socket: /var/lib/haproxy/stats
 __haproxy_ca_file: /etc/haproxy/kubernetes-ca.crt
 __haproxy_state_unit: quorum-proxy-state.service
@@ -59,27 +57,8 @@ __haproxy_statistics_tls: >-
 
 __haproxy_health_address: "{{ haproxy_health_address or haproxy_etcd_address }}"
 __haproxy_health_port: "{{ haproxy_health_port | int or (haproxy_etcd_port | int if __haproxy_health_address else 0) }}"
-__haproxy_health_api_port: "{{ (haproxy_backends | selectattr('address', 'eq', __haproxy_health_address) | first | default({})).port | default(6443) }}"
-# Shorter than the interval of the checks, so that each check arrives just after a round and is answered by the next one; and than their timeout.
-__haproxy_health_interval: "{{ [([100, haproxy_check_interval | int, haproxy_check_timeout | int] | min) - 3, 1] | max }}"
-# How much longer than the API server a reporter may therefore take.
+# How much longer than the API server a reporter may take: a check waits for its next round.
 __haproxy_health_wait: 100
-__haproxy_health_unit: quorum-api-health.service
-__haproxy_health_ca_file: /var/lib/quorum-kubeadm/api-health/ca.crt
-__haproxy_health_certificate_file: /var/lib/quorum-kubeadm/api-health/client.pem
-
-__haproxy_health_files:
-  - path: "{{ __haproxy_health_ca_file }}"
-    content: "{{ haproxy_ca_certificate }}"
-  - path: "{{ __haproxy_health_certificate_file }}"
-    secret_content: "{{ haproxy_check_certificate }}"
-    mode: "0600"
-    hidden: (?s).+
-  - path: "{{ __haproxy_programs }}/api-health"
-    content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'api_health.py', rstrip=false) }}"
-    mode: "0755"
-  - path: "/etc/systemd/system/{{ __haproxy_health_unit }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'api-health.service.j2') }}"
 
 __haproxy_files:
   - path: "{{ __haproxy_ca_file }}"
@@ -116,33 +95,3 @@ __haproxy_key_files:
     secret_content: "{{ haproxy_statistics_certificate }}"
     mode: "0600"
     hidden: (?s).+
-
-__haproxy_forwarder_directory: /run/quorum-forwarder
-__haproxy_forwarder_file: /etc/haproxy/forwarder.cfg
-__haproxy_forwarder_rules: /etc/haproxy/forwarder.nft
-# MiB, including the buffers of its sockets.
-__haproxy_forwarder_memory: "{{ 256 + haproxy_forwarded_max_connections | int // 16 }}"
-# By the first one a host tells that it has a forwarder, or a part of one.
-__haproxy_forwarder_files:
-  - path: /etc/systemd/system/quorum-forwarder.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.service.j2') }}"
-  - path: "{{ __haproxy_forwarder_file }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.cfg.j2') }}"
-    validate: [haproxy, -c, -f, "%s"]
-  - path: "{{ __haproxy_programs }}/forwarder-state"
-    content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'forwarder_state.py', rstrip=false) }}"
-    mode: "0755"
-  - path: "{{ __haproxy_forwarder_rules }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.nft.j2') }}"
-  - path: /etc/systemd/system/quorum-forwarder-rules.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-rules.service.j2') }}"
-  - path: "{{ __haproxy_programs }}/forwarder-leaves"
-    # With that first line, linters would take the template for a script.
-    content: "#!/bin/sh\n{{ lookup('quorum.kubeadm.role_template', 'forwarder-leaves.j2') }}"
-    mode: "0755"
-  # Its name sorts before that of the drop-in which hands the address over.
-  - path: /etc/systemd/system/haproxy.service.d/quorum-forwarder.conf
-    content: |
-      # Managed by Ansible, role quorum.kubeadm.haproxy: changes made here are overwritten.
-      [Service]
-      ExecStop=-{{ __haproxy_programs }}/forwarder-leaves

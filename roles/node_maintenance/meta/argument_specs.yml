@@ -108,7 +108,7 @@ argument_specs:
         default: {}
         version_added: 0.22.0
       node_maintenance_forwarders:
-        description: The hosts that forward ports to the node with the role P(quorum.kubeadm.haproxy#role), by their names in the inventory.
+        description: The hosts that forward ports to the node with the role P(quorum.kubeadm.port_forwarder#role), by their names in the inventory.
         type: list
         elements: str
         default: []

@@ -44,7 +44,7 @@ def rewrite_task():
 
 
 def health_reporter_tasks():
-    return {f"quorum.kubeadm.haproxy : {task['name']}" for task in _named(yaml.safe_load((ROOT / "roles/haproxy/tasks/health.yml").read_text()))}
+    return {f"quorum.kubeadm.health_reporter : {task['name']}" for task in _named(yaml.safe_load((ROOT / "roles/health_reporter/tasks/main.yml").read_text()))}
 
 
 def crictl_task():

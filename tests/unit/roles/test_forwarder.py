@@ -37,7 +37,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.expectatio
 loader = DataLoader()
 for line in sys.stdin:
     try:
-        calls = Evaluation(loader, Templar(loader=loader)).of(pathlib.Path(sys.argv[1]), json.loads(line), {})["calls"]
+        path, variables = json.loads(line)
+        calls = Evaluation(loader, Templar(loader=loader)).of(pathlib.Path(path), variables, {})["calls"]
         result = {file["path"]: file.get("content", file.get("secret_content")) for call in calls for file in call["arguments"]["files"]}
     except Unpredictable as task:
         result = str(task)
@@ -46,17 +47,34 @@ for line in sys.stdin:
 
 
 @pytest.fixture(scope="module")
-def written():
-    """Gives the content of each file of tasks/endpoint/vip.yml, or the task that would do something else."""
-    command = [sys.executable, "-c", EVALUATE, ROLES.parent / "playbooks/tasks/endpoint/vip.yml"]
+def files_of():
+    """Gives the content of each file that a task file writes, or the task that would do something else."""
     environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROLES.parent / "collections")}
-    with subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen([sys.executable, "-c", EVALUATE], env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
 
-        def evaluate(*ports, **more):
-            print(json.dumps(variables(*ports, **more)), file=process.stdin, flush=True)
+        def evaluate(path, given):
+            print(json.dumps([str(path), given]), file=process.stdin, flush=True)
             return json.loads(process.stdout.readline())
 
         yield evaluate
+
+
+@pytest.fixture
+def written(files_of):
+    return lambda *ports, **more: files_of(ROLES.parent / "playbooks/tasks/endpoint/vip.yml", variables(*ports, **more))
+
+
+@pytest.fixture
+def written_by_haproxy(files_of, tmp_path):
+    """For a user's play with the role haproxy alone."""
+
+    def evaluate(entry_point, **given):
+        task = {"name": "Run the role", "ansible.builtin.include_role": {"name": "quorum.kubeadm.haproxy", "tasks_from": entry_point}}
+        (tmp_path / f"{entry_point}.yml").write_text(json.dumps([task]))
+        common = {"inventory_hostname": "cp1", "haproxy_ca_certificate": "a certificate", "haproxy_node": {"system": {"packages": "deb"}}}
+        return files_of(tmp_path / f"{entry_point}.yml", {**common, **given})
+
+    return evaluate
 
 
 def variables(*ports, own=(), second="", **facts):
@@ -116,6 +134,22 @@ def test_the_hosts_limit_of_tcp_memory_is_above_the_forwarders_and_never_lowered
     low, pressure, high = (int(one) // pages for one in limits.read_text().split())
     assert "MemoryMax=262M" in files["/etc/systemd/system/quorum-forwarder.service"]
     assert max(mebibytes, 262 + 256) == low < pressure < high
+
+
+def test_the_variables_of_haproxy_reach_the_forwarder(written, written_by_haproxy):
+    given = {"ports": [PORT], "addresses": OWN, "exclusive": True, "max_connections": 100}
+    files = written_by_haproxy("forwarder", **{f"haproxy_forwarded_{name}": value for name, value in given.items()})
+    assert CONFIGURATION in files and files.items() < written(PORT, own=OWN).items()
+
+
+@pytest.mark.parametrize("entry_point", ["main", "health"])
+@pytest.mark.parametrize(("address", "port"), [("haproxy_health_address", "haproxy_health_port"), ("haproxy_etcd_address", "haproxy_etcd_port")])
+def test_the_variables_of_haproxy_reach_the_reporter(written_by_haproxy, entry_point, address, port):
+    given = {address: "192.0.2.11", port: 7000, "haproxy_check_interval": 50, "haproxy_check_timeout": 80, "haproxy_check_certificate": "a key"}
+    files = written_by_haproxy(entry_point, haproxy_backends=[{"name": "cp1", "address": "192.0.2.11", "port": 8443}], **given)
+    ca, key = (f"/var/lib/quorum-kubeadm/api-health/{name}" for name in ("ca.crt", "client.pem"))
+    assert f"/api-health 192.0.2.11 7000 8443 2381 47 80 {ca} {key}\n" in files["/etc/systemd/system/quorum-api-health.service"]
+    assert (files[ca], files[key]) == ("a certificate", "a key")
 
 
 def test_a_forwarder_without_ports_is_a_difference(written):

@@ -50,4 +50,3 @@ def test_without_them_haproxy_checks_the_api_servers_itself() -> None:
 def test_the_address_for_etcd_of_earlier_releases_means_a_health_reporter() -> None:
     older = {"haproxy_etcd_address": "192.0.2.11", "haproxy_etcd_port": 7000}
     assert configured("haproxy", "haproxy.cfg.j2", **older).count("check port 7000") == 3
-    assert "/api-health 192.0.2.11 7000 6443 2381 97 120 /var/lib/" in configured("haproxy", "api-health.service.j2", **older)

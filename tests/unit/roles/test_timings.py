@@ -36,7 +36,8 @@ def configured(role: str, template: str, **given: Any) -> str:
 
 
 def program_of(name: str) -> Any:
-    spec = importlib.util.spec_from_file_location(f"{name}_timings", ROLES / "haproxy" / "files" / f"{name}.py")
+    (path,) = ROLES.glob(f"*/files/{name}.py")
+    spec = importlib.util.spec_from_file_location(f"{name}_timings", path)
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)

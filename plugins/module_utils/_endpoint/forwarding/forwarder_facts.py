@@ -65,7 +65,7 @@ def own_addresses(keepalived: str) -> list[str]:
 
 
 def parse(configuration: str, statistics: str, keepalived: str = "") -> Forwarder:
-    """Read the file that the role haproxy writes, and the output of `show stat`."""
+    """Read the file that the role port_forwarder writes, and the output of `show stat`."""
     text = re.sub(r"#.*", "", configuration)
     sections = re.findall(r"(?m)^listen port_(\d+)\n((?:(?: .*)?\n)+)", text)
     return Forwarder(

@@ -9,5 +9,5 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 
 
 def has_rules(run: Runner) -> bool:
-    """Whether the table of the role haproxy's forwarder.nft is loaded."""
+    """Whether the table of the role port_forwarder's forwarder.nft is loaded."""
     return run(["nft", "list", "table", "inet", "quorum_forwarded"]).rc == 0

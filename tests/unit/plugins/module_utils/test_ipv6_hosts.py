@@ -33,5 +33,5 @@ def test_nothing_is_added_without_forwarding_or_against_the_user(root, settings)
 
 
 def test_the_health_reporter_which_cannot_import_it_has_the_same_loopback():
-    own = runpy.run_path(str(Path(__file__).parents[4] / "roles/haproxy/files/api_health.py"))["loopback"]
+    own = runpy.run_path(str(Path(__file__).parents[4] / "roles/health_reporter/files/api_health.py"))["loopback"]
     assert [(loopback(address), own(address)) for address in ("192.0.2.1", "fd00::1")] == [("127.0.0.1",) * 2, ("::1",) * 2]

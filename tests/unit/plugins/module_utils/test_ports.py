@@ -48,6 +48,8 @@ def test_the_manual_says_who_has_it_and_who_must_reach_it(port: ports.Port) -> N
         ("haproxy", "haproxy_statistics_port", ports.STATISTICS),
         ("haproxy", "haproxy_monitor_port", ports.MONITOR),
         ("haproxy", "haproxy_etcd_port", ports.ETCD_HEALTH),
+        ("health_reporter", "health_reporter_port", ports.ETCD_HEALTH),
+        ("health_reporter", "health_reporter_api_port", ports.API_SERVER),
         ("drill", "drill_endpoint_port", ports.ENDPOINT),
         ("balancer_test", "balancer_test_port", ports.API_SERVER),
         ("balancer_test", "balancer_test_backend_port", ports.API_SERVER),
@@ -63,8 +65,8 @@ def test_the_timer_asks_etcd_where_it_listens() -> None:
 
 
 def test_haproxy_asks_etcd_where_its_metrics_are() -> None:
-    given = yaml.safe_load((ROOT / "roles/haproxy/vars/main.yml").read_text(encoding="utf-8"))
-    assert given["__haproxy_etcd_metrics_port"] == ports.ETCD_METRICS
+    given = yaml.safe_load((ROOT / "roles/health_reporter/vars/main.yml").read_text(encoding="utf-8"))
+    assert given["__health_reporter_etcd_metrics_port"] == ports.ETCD_METRICS
     backends = yaml.safe_load((ROOT / "roles/haproxy/meta/argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"]["main"]["options"]
     assert backends["haproxy_backends"]["options"]["port"]["default"] == ports.API_SERVER
     template = (ROOT / "roles/haproxy/templates/haproxy.cfg.j2").read_text(encoding="utf-8")

@@ -331,7 +331,7 @@ def written() -> set[str]:
     """The files that roles write, by the lists in their variables and by the constants of the module of role node."""
     paths = {settings_change.MODULES_FILE, settings_change.SYSCTL_FILE, settings_change.UNMANAGED_FILE}
     variables = {}
-    for role in ("haproxy", "keepalived", "kubernetes", "containerd"):
+    for role in ("haproxy", "health_reporter", "port_forwarder", "keepalived", "kubernetes", "containerd"):
         variables.update(yaml.safe_load((ROLES / role / "vars/main.yml").read_text(encoding="utf-8")))
     for name, value in variables.items():
         for file in value if isinstance(value, list) and re.search(r"_(files|leaves|configuration|unit)$", name) else ():

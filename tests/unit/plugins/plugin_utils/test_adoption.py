@@ -305,7 +305,7 @@ def test_proxies_of_their_own_have_to_be_named(facts):
         add_host(facts, host, address, "w1")
         facts.found[host].update(state="clean", ca_hash=None, node_name=None, interfaces=[{"name": "eth0", "addresses": [{"address": address, "prefix": 24}]}])
     serve(facts, ["lb2", "lb1"], ["cp1"], {})
-    put(facts, "cp1", paths.HEALTH_REPORTER, configured("haproxy", "api-health.service.j2", haproxy_health_address=ADDRESSES["cp1"], haproxy_health_port=1))
+    put(facts, "cp1", paths.HEALTH_REPORTER, configured("health_reporter", "api-health.service.j2", health_reporter_address=ADDRESSES["cp1"]))
     assert drafted(facts).groups["proxies"] == ["lb2", "lb1"]
     for host, said in (("lb2", "198.18.64.32: is a proxy beside lb1"), ("lb1", "is served by proxies on hosts of their own")):
         del facts.connections[host], facts.found[host], facts.files[host]
@@ -314,7 +314,7 @@ def test_proxies_of_their_own_have_to_be_named(facts):
 
 def test_a_reporter_at_all_addresses_is_for_a_load_balancer(facts):
     facts.cluster["endpoint"] = "api.example.org:6443"
-    put(facts, "cp1", paths.HEALTH_REPORTER, configured("haproxy", "api-health.service.j2", haproxy_health_address="0.0.0.0", haproxy_health_port=1))
+    put(facts, "cp1", paths.HEALTH_REPORTER, configured("health_reporter", "api-health.service.j2", health_reporter_address="0.0.0.0"))
     inputs = drafted(facts).shared
     assert (inputs["endpoint_type"], inputs.get("balancer_check")) == ("external", None)
 

@@ -29,10 +29,10 @@ STATISTICS = (FIXTURES / "proxy/forwarder_stat.csv").read_text(encoding="utf-8")
 
 
 def forwarder(forwarding):
-    variables = {f"haproxy_forwarded_{key}": value for key, value in forwarding.items()}
+    variables = {f"port_forwarder_{key}": value for key, value in forwarding.items()}
     router = {"vip": VIP, "interface": "eth0", "router_id": 1, "priority": 1, "peers": [], "further_addresses": list({*forwarding["addresses"]} - {VIP})}
     keepalived = configured("keepalived", "keepalived.conf.j2", **{f"keepalived_{key}": value for key, value in router.items()})
-    return forwarder_facts.parse(configured("haproxy", "forwarder.cfg.j2", **variables), STATISTICS, keepalived)
+    return forwarder_facts.parse(configured("port_forwarder", "forwarder.cfg.j2", **variables), STATISTICS, keepalived)
 
 
 def forwarding_already(inputs):
