@@ -127,6 +127,6 @@
         corrections: "{{ __site_scope.corrections }}"
       vars:
         __after_init: "{{ hostvars[plan.primary].__visit_dns_and_api.cluster | default({}) }}"
-        __after_calico: "{{ hostvars[plan.primary].__calico_pings_set.cluster | default({}) }}"
+        __after_calico: "{{ hostvars[plan.primary].__site_calico_pings.cluster | default({}) }}"
         __after_joins: "{{ __site_evictions.cluster | default({}) }}"
       run_once: true

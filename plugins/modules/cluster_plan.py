@@ -413,6 +413,9 @@ plan:
     calico_manifest:
       description: Calico's manifest, the user's or the bundle's; empty when it is upstream's of the release.
       type: str
+    calico_upstream:
+      description: The URL of upstream's manifest of that release.
+      type: str
     calico_version:
       description: The release of upstream's manifest of Calico. Empty where only the restored cluster will tell whether it has a later one than the default.
       type: str

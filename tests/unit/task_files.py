@@ -85,7 +85,6 @@ def choices() -> dict[str, list[Any]]:
         "stage": passed("stage", "stage.yml"),
         "step": passed("step", "measure.yml"),
         "entry_point": ["main", *passed("entry_point", "kubernetes.yml")],
-        "__pod_network_tasks": ["main", *passed("__pod_network_tasks", ".yml")],
         "containerd_source": ["bundle", "repository"],
         "kubernetes_existing": [False, True],
         "kubernetes_source": ["bundle", "packages"],

@@ -2,7 +2,6 @@
 - name: Run the role for the pod network's manifests
   ansible.builtin.include_role:
     name: quorum.kubeadm.manifests
-    tasks_from: "{{ __pod_network_tasks | default('main') }}"
   vars:
     manifests_sources: "{{ plan.inputs.pod_network_manifests | quorum.kubeadm.with_login(cluster_pod_network_manifests | default('')) }}"
     manifests_workloads: "{{ plan.inputs.pod_network_workloads }}"

@@ -104,7 +104,7 @@
     pods: "{{ pods }}"
     extensions: "{{ extensions }}"
     charts: "{{ __charts }}"
-    manifest: "{{ hostvars[plan.primary]['__' ~ plan.inputs.pod_network ~ '_compared'] | default({}) }}"
+    manifest: "{{ hostvars[plan.primary].__pod_network_compared | default({}) }}"
     balancer: "{{ balancer_test_result | default({}) }}"
     provisional: "{{ __verify_provisional | default(false) }}"
   run_once: true

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import pod_network_chart
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest, pod_network_chart
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -375,6 +375,7 @@ def _plan(request: Request) -> Plan:
         fetch_kubeconfig_server=outside_server(situation),
         calico_version=situation.calico_version,
         calico_manifest=situation.calico_manifest,
+        calico_upstream=calico_manifest.UPSTREAM.format(version=situation.calico_version or inputs.calico_version),
         calico_installed=situation.calico_installed,
         charts=Charts(
             managed="restoring" not in request.procedure.aspects and has_primary and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),

@@ -289,6 +289,7 @@ class Plan(TypedDict):
     fetch_kubeconfig_server: str
     calico_version: str
     calico_manifest: str
+    calico_upstream: str
     calico_installed: bool
     charts: Charts
     upgrade: Upgrade | None

@@ -26,6 +26,9 @@ calico_address_detection: kubernetes-internal-ip
 # The cluster's version, for a warning when upstream does not test Calico with it. Empty: no warning.
 calico_kubernetes_version: ""
 
+# Whether to wait until Calico works.
+calico_wait: true
+
 # Names of the nodes that have to be Ready afterwards.
 calico_nodes: []
 

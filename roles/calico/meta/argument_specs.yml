@@ -48,6 +48,11 @@ argument_specs:
         description: The cluster's version. If given, the role warns if upstream does not test Calico with it.
         type: str
         default: ""
+      calico_wait:
+        description: Whether to wait for Calico's workloads and the nodes. Turn it off to change something first; C(calico_result.workloads) lists them.
+        type: bool
+        default: true
+        version_added: 0.25.0
       calico_nodes:
         description: Names of the nodes that have to be Ready afterwards.
         type: list

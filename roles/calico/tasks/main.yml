@@ -13,20 +13,13 @@
     kubeconfig: "{{ calico_kubeconfig }}"
     timeout: "{{ calico_timeout }}"
     edits: "{{ calico_edits }}"
-  register: __calico_applied
-
-# Only for site. Not in the manifest, because reconfigure changes them; and before the wait, because pods that are not ready yet are replaced all at once.
-- name: Set the ping timeouts of calico-node
-  quorum.kubeadm.dns_and_api:
-    ping_budgets: "{{ __calico_pings.ping_budgets }}"
-    timeout: "{{ calico_timeout }}"
-  when: __calico_pings.ping_budgets is defined and not ansible_check_mode
-  register: __calico_pings_set
+  register: calico_result
 
 - name: Wait for Calico and the nodes
   quorum.kubeadm.wait_for_cluster:
     # A node is Ready as soon as the CNI configuration lies on it, also while calico-node crashes.
-    workloads: "{{ __calico_applied.workloads }}"
+    workloads: "{{ calico_result.workloads }}"
     nodes: "{{ calico_nodes }}"
     kubeconfig: "{{ calico_kubeconfig }}"
     timeout: "{{ calico_timeout }}"
+  when: calico_wait | bool

@@ -5,7 +5,6 @@ __calico_release: "{{ calico_version or (__calico_there if __calico_there is ver
 __calico_upstream: https://raw.githubusercontent.com/projectcalico/calico/v{{ __calico_release }}/manifests/calico.yaml
 __calico_definitions: >-
   {{ lookup('quorum.kubeadm.manifest_documents', calico_manifest or __calico_upstream, dispensable=calico_installed)
-     | rejectattr('kind', 'in', __calico_skipped_kinds | default([])) | list
      | quorum.kubeadm.calico_manifest(pod_subnets=calico_pod_subnets,
                                       encapsulation=calico_encapsulation,
                                       backend=calico_backend,

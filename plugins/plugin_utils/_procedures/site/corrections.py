@@ -21,7 +21,7 @@ ON_HOSTS = {
     "set up the approver of kubelet certificates": ("__kubelet_certificates_account", "__kubelet_certificates_written", "__kubelet_certificates_started"),
     "remove the approver of kubelet certificates": ("__kubelet_certificates_stopped", "__kubelet_certificates_deleted", "__kubelet_certificates_removed"),
 }
-POD_NETWORK = ("__calico_applied", "__calico_pings_set", "__manifests_applied")
+POD_NETWORK = ("calico_result", "__site_calico_pings", "__manifests_applied")
 FETCHED, REVOKED, SPREAD = "__kubeadm_init_fetched", "__site_revoked", "__site_spread"
 DNS_AND_API, EVICTIONS = "__visit_dns_and_api", "__site_evictions"
 

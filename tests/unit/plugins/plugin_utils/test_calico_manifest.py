@@ -167,7 +167,7 @@ def test_typha_comes_from_the_same_registry_and_is_waited_for(documents: Documen
     assert {"kind": "Deployment", "namespace": "kube-system", "name": "calico-typha"} in applied["workloads"]
     loader = DataLoader()
     wait = loader.load_from_file(str(ROOT / "roles/calico/tasks/main.yml"), trusted_as_template=True)[-1]
-    awaited = Templar(loader=loader, variables={"__calico_applied": applied}).template(wait["quorum.kubeadm.wait_for_cluster"]["workloads"])
+    awaited = Templar(loader=loader, variables={"calico_result": applied}).template(wait["quorum.kubeadm.wait_for_cluster"]["workloads"])
     assert awaited == applied["workloads"]
 
 

@@ -30,7 +30,7 @@ def corrected(made, *changed):
     ("changed", "rows"),
     [
         ("", []),
-        ("cp1 __calico_applied", ["the cluster apply the pod network's manifests"]),
+        ("cp1 calico_result", ["the cluster apply the pod network's manifests"]),
         ("cp1 __manifests_applied", ["the cluster apply the pod network's manifests"]),
         ("cp1 __kubeadm_init_fetched", ["the cluster update the kubeconfig on the controller"]),
         ("w1 __site_revoked", ["the cluster revoke the join credentials of an earlier run"]),
@@ -44,13 +44,13 @@ def test_work_that_is_not_predicted(changed, rows):
 
 
 def test_building_and_joining_are_no_corrections():
-    assert corrected(plan(), "cp1 __calico_applied", "cp1 kubeadm_init_result") == []
+    assert corrected(plan(), "cp1 calico_result", "cp1 kubeadm_init_result") == []
     growing = {**plan(found=living(), cluster=CLUSTER), "joining": ["cp3"], "revoke": True, "etcd": {"needing_authority": ["cp2", "cp3"]}}
     assert corrected(growing, "cp1 __site_revoked", "cp3 __kubelet_certificates_started") == ["cp2 install etcd's CA"]
 
 
 def test_the_variables_are_registered():
-    files = [*PLUGINS.parent.glob("playbooks/site_*.yml"), *PLUGINS.parent.glob("roles/*/tasks/*.yml")]
+    files = [*PLUGINS.parent.glob("playbooks/**/*.yml"), *PLUGINS.parent.glob("roles/*/tasks/*.yml")]
     registered = {name for file in files for name in re.findall(r"register: (\w+)", file.read_text(encoding="utf-8"))}
     assert {corrections.FETCHED, corrections.REVOKED}.union(corrections.POD_NETWORK, *corrections.ON_HOSTS.values()) <= registered
 
@@ -73,7 +73,7 @@ def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
         "kubeadm_files": {"differences": [KEEPALIVED]},
         "kubeadm_init_result": {"changed": False},
         "__charts": {"releases": releases},
-        "__calico_applied": {"changed": True},
+        "calico_result": {"changed": True},
     }
     status, output, result = run(tmp_path, [{"name": "Finish", "tasks": [{"set_fact": results}, *tasks]}], hosts=["cp1", "cp2"])
     lines = [
