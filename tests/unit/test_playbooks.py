@@ -34,7 +34,7 @@ def read_in(path: Path, but: str = "") -> set[str]:
     return INPUTS & set(re.findall(rf"\b{PREFIX}\w+", text))
 
 
-@pytest.mark.parametrize("path", [path for path in WIRING if "roles" in path.parts], ids=lambda path: str(path.relative_to(ROOT)))
+@pytest.mark.parametrize("path", [path for path in WIRING if path.is_relative_to(ROOT / "roles")], ids=lambda path: str(path.relative_to(ROOT)))
 def test_a_role_knows_no_input_of_the_cluster(path: Path) -> None:
     assert read_in(path) == set()
 

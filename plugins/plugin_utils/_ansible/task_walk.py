@@ -143,7 +143,7 @@ class TaskWalk:
         # Lookups find templates and files by the search path.
         magic = {"role_path": str(role), "ansible_search_path": [str(role)], "inventory_hostname": scope.variables.get("inventory_hostname")}
         # The names in `own` are private, so no set_fact is expected to override them.
-        templar = self._templar_of(scope._replace(defaults=defaults, local={**own, **scope.local}, extra={**scope.extra, **magic}))
+        templar = self._templar_of(scope._replace(defaults={**scope.defaults, **defaults}, local={**own, **scope.local}, extra={**scope.extra, **magic}))
 
         def values(variables: Task) -> Task:
             return {key: _value(value, templar) for key, value in variables.items() if key.lstrip("_").startswith(f"{role.name}_")}
