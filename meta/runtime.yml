@@ -4,109 +4,71 @@ requires_ansible: ">=2.22.0"
 plugin_routing:
   # All that have no action of their own.
   modules:
-    address_handover: &on_host {action_plugin: quorum.kubeadm.host_module}
-    admission_info: *on_host
-    api_extension_info: *on_host
-    api_server_answers: *on_host
-    api_server_certificate: *on_host
-    api_server_flags: *on_host
+    _addons: &on_host {action_plugin: quorum.kubeadm.host_module}
+    _admission_rules: *on_host
+    _apt_packages: *on_host
+    _config_maps: *on_host
+    _dns_and_api: *on_host
+    _drain_info: *on_host
+    _drill_access: *on_host
+    _drill_cluster: *on_host
+    _drill_host: *on_host
+    _drill_info: *on_host
+    _encryption_keys: *on_host
+    _encryption_rollout: *on_host
+    _endpoint_change: *on_host
+    _etcd_old_values: *on_host
+    _file_part: *on_host
+    _gate_command: *on_host
+    _kubeadm_host: *on_host
+    _kubeadm_phases: *on_host
+    _manifest_edits_info: *on_host
+    _network_probe: *on_host
+    _node_object: *on_host
+    _node_removal: *on_host
+    _package_manager: *on_host
+    _proxy_traffic: *on_host
+    _repair_cluster: *on_host
+    _repair_host: *on_host
+    _repository_probe: *on_host
+    _restore_node: *on_host
+    _rotation_stage: *on_host
+    _run_processes: *on_host
+    _shared_keys: *on_host
+    _trial: *on_host
+    _visit: *on_host
     apply_manifests: *on_host
-    apt_packages: *on_host
     apt_source: *on_host
     authority_dependents: *on_host
-    balancer_mark: *on_host
-    balancer_probe: *on_host
-    balancer_watch: *on_host
-    calico_info: *on_host
     closed_ports: *on_host
     config_files: *on_host
     containerd_registries: *on_host
-    containerd_trial: *on_host
     control_plane_trial: *on_host
-    dead_machine: *on_host
-    dns_and_api: *on_host
-    dns_spread: *on_host
-    drill_access: *on_host
-    drill_fault: *on_host
-    drill_health: *on_host
-    drill_leaders: *on_host
-    drill_load: *on_host
-    drill_pod_probe: *on_host
-    drill_pods: *on_host
-    drill_stalls: *on_host
-    drill_timings: *on_host
-    encryption_in_force: *on_host
-    encryption_keys: *on_host
-    endpoint_config_maps: *on_host
-    endpoint_kubeconfigs: *on_host
     etcd_defragment: *on_host
     etcd_leader: *on_host
     etcd_member: *on_host
-    etcd_old_values: *on_host
-    etcd_repair: *on_host
     etcd_snapshot: *on_host
     etcd_upgrade: *on_host
-    file_part: *on_host
-    forwarded_node: *on_host
-    gate_command: *on_host
     host_firewall: *on_host
     hosts_entries: *on_host
     interrupted_packages: *on_host
     join_credentials: *on_host
     kubeadm_certificates: *on_host
-    kubeadm_config_maps: *on_host
-    kubeadm_etcd: *on_host
     kubeadm_images: *on_host
     kubeadm_init: *on_host
     kubeadm_join: *on_host
-    kubeadm_reconfigure: *on_host
     kubeadm_upgrade: *on_host
-    kubeadm_upload: *on_host
-    repair_objects: *on_host
-    repair_taint: *on_host
     kubelet_bootstrap: *on_host
-    kubelet_checkpoint: *on_host
-    lost_node: *on_host
-    maintenance_gate: *on_host
-    manifest_edits_info: *on_host
-    node_address: *on_host
     node_info: *on_host
-    node_leftovers: *on_host
     node_marks: *on_host
-    node_registration: *on_host
     node_reset: *on_host
-    node_room: *on_host
-    node_serving: *on_host
-    node_withdrawal: *on_host
     node_settings: *on_host
-    object_rewrite: *on_host
-    old_endpoint: *on_host
-    old_proxy: *on_host
-    package_manager: *on_host
     package_proxy: *on_host
-    pending_hook: *on_host
     pod_probe: *on_host
     pod_restart: *on_host
     proxy_info: *on_host
     proxy_server: *on_host
-    recovery_exemptions: *on_host
-    repair_files: *on_host
-    repair_encryption: *on_host
-    replaced_control_plane: *on_host
-    repair_lock: *on_host
-    repository_probe: *on_host
-    restored_trust: *on_host
-    rotation_stage: *on_host
-    run_processes: *on_host
-    shared_keys: *on_host
     static_pods: *on_host
     stored_encryption: *on_host
     tls_probe: *on_host
-    trial_pod: *on_host
-    vrrp_probe: *on_host
-    wait_for_addons: *on_host
-    used_images_info: *on_host
-    wait_for_cloud_controller: *on_host
     wait_for_cluster: *on_host
-    wave_info: *on_host
-    workload_info: *on_host

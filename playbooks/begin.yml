@@ -67,7 +67,7 @@
       run_once: true
       block:
         - name: Wait for the processes of an interrupted run to exit
-          quorum.kubeadm.run_processes:
+          quorum.kubeadm._run_processes:
             run: "{{ plan.lease.takes_over }}"
           delegate_to: "{{ item }}"
           loop: "{{ plan.lease.waits_for }}"

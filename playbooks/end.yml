@@ -63,9 +63,10 @@
 
             # A drain can put both replicas on one node. Releasing the Lease has removed the taints of pending drains.
             - name: Spread CoreDNS over two nodes
-              quorum.kubeadm.dns_spread:
-                new_nodes: false
-                timeout: 60
+              quorum.kubeadm._addons:
+                dns_spread:
+                  new_nodes: false
+                  timeout: 60
               when:
                 - failed | length == 0
                 - plan.drains or plan.leaving | length > 0

@@ -14,9 +14,10 @@
     dead: "{{ plan.leaving | dict2items | selectattr('value.dead') }}"
   tasks:
     - name: Probe the unreachable nodes from every other node
-      quorum.kubeadm.dead_machine:
-        name: "{{ item.key }}"
-        addresses: "{{ item.value.addresses }}"
+      quorum.kubeadm._network_probe:
+        dead_machine:
+          name: "{{ item.key }}"
+          addresses: "{{ item.value.addresses }}"
       loop: "{{ dead }}"
       loop_control:
         label: "{{ item.key }}"
@@ -24,8 +25,9 @@
 
     # Deletes nothing yet.
     - name: Wait until the cluster reports the nodes as down
-      quorum.kubeadm.lost_node:
-        name: "{{ plan.visits[item.key].name }}"
+      quorum.kubeadm._node_object:
+        lost_node:
+          name: "{{ plan.visits[item.key].name }}"
       check_mode: true
       loop: "{{ dead }}"
       loop_control:

@@ -27,7 +27,8 @@
       when: inventory_hostname in silent
 
     - name: Exempt the recovery from admission rules
-      quorum.kubeadm.recovery_exemptions:
+      quorum.kubeadm._admission_rules:
+        recovery_exemptions: {}
       vars:
         # A control plane that still serves is visited, whatever has expired there.
         __serving_certificates: >-
@@ -76,8 +77,9 @@
   tasks:
     # Also if nothing has expired: an interrupted run may have renewed everything.
     - name: Put back what was set aside
-      quorum.kubeadm.recovery_exemptions:
-        state: absent
+      quorum.kubeadm._admission_rules:
+        recovery_exemptions:
+          state: absent
       delegate_to: "{{ planned.plan.primary }}"
       run_once: true
       when: __recovery_begun is not skipped or living.cluster.reachable | default(false)

@@ -25,7 +25,8 @@
 
     # The interrupted run may have ended the exemption already, or an operator may have undone it.
     - name: Exempt a continued restore from admission rules
-      quorum.kubeadm.recovery_exemptions:
+      quorum.kubeadm._admission_rules:
+        recovery_exemptions: {}
       when: plan.restore is none and inventory_hostname == plan.primary
 
 - name: Complete the first control plane

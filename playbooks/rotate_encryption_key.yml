@@ -22,7 +22,7 @@
 
     # The API servers' files do not show whether an earlier run came to its end, or what a restore has brought back.
     - name: Search etcd's files for old values
-      quorum.kubeadm.etcd_old_values:
+      quorum.kubeadm._etcd_old_values:
         layout: "{{ plan.encryption.described }}"
         prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
       when: inventory_hostname in searching
@@ -42,10 +42,11 @@
       when: plan.todo | length == 0 and __searched.found | default([]) | length > 0
 
     - name: Check that all objects can be rewritten
-      quorum.kubeadm.object_rewrite:
-        resources: "{{ plan.encryption.resources }}"
-        retired: "{{ plan.encryption.retired }}"
-        dry_run: true
+      quorum.kubeadm._encryption_rollout:
+        object_rewrite:
+          resources: "{{ plan.encryption.resources }}"
+          retired: "{{ plan.encryption.retired }}"
+          dry_run: true
       when: inventory_hostname == plan.primary and __rewrites
 
 - name: Start the procedure
@@ -118,7 +119,7 @@
   tasks:
     # A member that falls behind gets the database of another, which may not have had its turn.
     - name: Check that no old value has come back
-      quorum.kubeadm.etcd_old_values:
+      quorum.kubeadm._etcd_old_values:
         layout: "{{ plan.encryption.described }}"
         prefix: "{{ hostvars[plan.primary].__stored.prefix }}"
       when: __rewrites and inventory_hostname in searching and not ansible_check_mode

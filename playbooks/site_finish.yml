@@ -42,19 +42,21 @@
       run_once: true
 
     - name: Wait for kube-proxy and CoreDNS
-      quorum.kubeadm.wait_for_addons:
-        nodes: "{{ plan.awaited }}"
-        pod_network: "{{ plan.inputs.pod_network != 'none' }}"
-        new_nodes: "{{ plan.initialise or (plan.joining + plan.registering) | length > 0 }}"
-        timeout: "{{ plan.inputs.pod_network_timeout }}"
+      quorum.kubeadm._addons:
+        wait_for_addons:
+          nodes: "{{ plan.awaited }}"
+          pod_network: "{{ plan.inputs.pod_network != 'none' }}"
+          new_nodes: "{{ plan.initialise or (plan.joining + plan.registering) | length > 0 }}"
+          timeout: "{{ plan.inputs.pod_network_timeout }}"
       when: not ansible_check_mode
       delegate_to: "{{ plan.primary }}"
       run_once: true
       register: __site_addons
 
     - name: Spread CoreDNS over two nodes
-      quorum.kubeadm.dns_spread:
-        new_nodes: "{{ plan.initialise or plan.joining | length > 0 }}"
+      quorum.kubeadm._addons:
+        dns_spread:
+          new_nodes: "{{ plan.initialise or plan.joining | length > 0 }}"
       # kubeadm leaves both replicas on the first node, and the first run on an adopted cluster changes nothing.
       when: plan.nodes | length > 1 and (plan.joining | length > 0 or not plan.inputs.kubeadm_defaults)
       delegate_to: "{{ plan.primary }}"
@@ -62,7 +64,7 @@
       register: __site_spread
 
     - name: Set which pods are evicted early from a lost node
-      quorum.kubeadm.dns_and_api:
+      quorum.kubeadm._dns_and_api:
         evictions: "{{ __work.evictions }}"
       vars:
         __work: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'finish') }}"

@@ -67,8 +67,9 @@
           when: inventory_hostname in plan.joining_control_planes[:1]
 
         - name: Register nodes whose Node object was deleted
-          quorum.kubeadm.node_registration:
-            configuration: "{{ node.init_configuration }}"
+          quorum.kubeadm._kubeadm_phases:
+            node_registration:
+              configuration: "{{ node.init_configuration }}"
           when: inventory_hostname in plan.registering
       rescue:
         # A host that failed would be gone from here on, and with the last one the chance to take the credentials back.
@@ -118,10 +119,11 @@
           register: __site_revoked
 
         - name: Check whether the cloud controller manager has deleted the Node
-          quorum.kubeadm.wait_for_cloud_controller:
-            nodes: ["{{ plan.nodes[inventory_hostname].name }}"]
-            deleted_only: true
-            timeout: 0
+          quorum.kubeadm._node_object:
+            wait_for_cloud_controller:
+              nodes: ["{{ plan.nodes[inventory_hostname].name }}"]
+              deleted_only: true
+              timeout: 0
           when: plan.cloud_controller is defined and marked | default({}) is failed
           delegate_to: "{{ plan.primary }}"
 

@@ -26,7 +26,7 @@
   gather_facts: false
   tasks:
     - name: Install iptables, on which the kubelet's package depends
-      quorum.kubeadm.apt_packages:
+      quorum.kubeadm._apt_packages:
         packages: [iptables]
 
     - name: Forget the distribution's archive, which a lab's nodes need not reach

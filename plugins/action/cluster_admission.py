@@ -31,7 +31,7 @@ class ActionModule(HostAction):
         if IGNORE_ADMISSION not in procedure.words:
             return result
         asked = plain(admission.questions(plan, given["hosts"], given["objects"]))
-        told = self._execute_module(module_name="quorum.kubeadm.admission_info", module_args=asked, task_vars=task_vars)
+        told = self._execute_module(module_name="quorum.kubeadm._drain_info", module_args={"admission_info": asked}, task_vars=task_vars)
         if told.get("failed"):
             return {**result, **told}
         nodes = variables.get("living", {}).get("cluster", {}).get("nodes", [])
@@ -43,7 +43,7 @@ class ActionModule(HostAction):
         visits = interruptions.questions(plan, procedure, given["hosts"])
         if visits is None:
             return result
-        told = self._execute_module(module_name="quorum.kubeadm.workload_info", module_args=plain(visits), task_vars=task_vars)
+        told = self._execute_module(module_name="quorum.kubeadm._drain_info", module_args={"workload_info": plain(visits)}, task_vars=task_vars)
         if told.get("failed"):
             return {**result, **told}
         found = told["interruptions"]

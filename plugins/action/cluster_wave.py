@@ -60,6 +60,6 @@ class ActionModule(HostAction):
     def _ask(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """A failure would take all hosts of the batch out of the run. If its cause lasts, the visit reports it."""
         try:
-            return dict(self._execute_module(module_name="quorum.kubeadm.wave_info", module_args=arguments, task_vars=task_vars))
+            return dict(self._execute_module(module_name="quorum.kubeadm._drain_info", module_args={"wave_info": arguments}, task_vars=task_vars))
         except AnsibleError as error:
             return {"msg": str(error)}

@@ -48,9 +48,9 @@ class ActionModule(PackageAction, Dnf):  # type: ignore[misc]  # the base class 
 
     def _from_repositories(self, given: dict[str, Any], package_format: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         if package_format == "deb":
-            return self._module("apt_packages", {name: given[name] for name in ("packages", "state", "optional")}, task_vars)
+            return self._module("_apt_packages", {name: given[name] for name in ("packages", "state", "optional")}, task_vars)
         # DNF itself would wait without a timeout.
-        waited = self._module("package_manager", {"wait": True}, task_vars)
+        waited = self._module("_package_manager", {"wait": True}, task_vars)
         if waited.get("failed"):
             return waited
         done = self._dnf(given, task_vars)

@@ -59,4 +59,4 @@ class ActionModule(SecretAction):
         for number, part in enumerate(archive.parts()):
             content = base64.b64encode(part).decode()
             size = archive.description["part_size"]
-            self.secretly("file_part", {"path": f"{STAGED}/{SNAPSHOT}", "number": number, "size": size, "content": content}, task_vars)
+            self.secretly("_file_part", {"path": f"{STAGED}/{SNAPSHOT}", "number": number, "size": size, "content": content}, task_vars)

@@ -51,11 +51,11 @@ class ActionModule(SecretAction):
             return {**result, "changed": True, "path": str(path), "size": None, "removed": []}
         if given["encrypt"] and not vault.has_identity(self._loader):
             raise AnsibleActionFail("there is no vault password to encrypt the archive with: add --ask-vault-pass or --vault-id, or set encrypt to false")
-        contents = Contents(files=self.secretly("shared_keys", {}, task_vars)["files"], cluster=plain(given["cluster"]), key="")
+        contents = Contents(files=self.secretly("_shared_keys", {}, task_vars)["files"], cluster=plain(given["cluster"]), key="")
 
         def parts() -> Iterator[bytes]:
             for number in range(part_count(description)):
-                yield base64.b64decode(self.secretly("file_part", {"path": given["snapshot"]["path"], "number": number}, task_vars)["content"])
+                yield base64.b64decode(self.secretly("_file_part", {"path": given["snapshot"]["path"], "number": number}, task_vars)["content"])
 
         try:
             archive.write(path, description, contents, parts(), (lambda text: vault.encrypt(self._loader, text)) if given["encrypt"] else None)

@@ -96,7 +96,7 @@ class ActionModule(SecretAction):
         if os.getppid() != parent:
             raise AnsibleActionFail("the run has ended")
         try:
-            told = self.secretly("gate_command", {"script": gate.script, "timeout": seconds, "reads_only": gate.is_wait}, variables)
+            told = self.secretly("_gate_command", {"script": gate.script, "timeout": seconds, "reads_only": gate.is_wait}, variables)
         except AnsibleConnectionFailure as error:
             return UNREACHABLE, clean(str(error)).strip()
         except AnsibleActionFail as error:

@@ -51,7 +51,7 @@ options:
     description: The cluster's CA certificate, in PEM format.
     type: str
   token:
-    description: A token that may manage ConfigMaps in O(namespace), such as the one from M(quorum.kubeadm.drill_access).
+    description: A token that may manage ConfigMaps in O(namespace), such as the one from C(_drill_access).
     type: str
   namespace:
     description: The namespace for the client's ConfigMaps.

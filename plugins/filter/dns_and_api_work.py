@@ -41,7 +41,7 @@ dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'update_
 
 RETURN = r"""
 _value:
-  description: Arguments of M(quorum.kubeadm.dns_and_api); empty if it need not run.
+  description: Arguments of C(_dns_and_api); empty if it need not run.
   type: dict
 """
 

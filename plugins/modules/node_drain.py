@@ -21,7 +21,7 @@ description:
   - It keeps a pod whose eviction would fail its Job for good, unless O(fail_jobs) is set, and the last ready pods of a workload that should have more, unless
     O(interrupted) names it. Other workloads that go down, such as single replicas, are printed before the first change.
   - It waits up to two minutes for the CSI volumes of the evicted pods to be detached, and warns of those that are not.
-  - It also fails before any change if M(quorum.kubeadm.admission_info) would find a pod that cannot be evicted or replaced. The last ready pod of a webhook
+  - It also fails before any change if a dry run finds a pod that cannot be evicted or replaced. The last ready pod of a webhook
     that has to admit its own pods stays until another one is ready.
   - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
     annotation is an administrator's, and is kept.

@@ -283,7 +283,7 @@ node:
     unfinished:
       description: >-
         Whether a C(kubeadm init) or C(kubeadm join) on this node still counts as unfinished. Of a complete node it was killed after it had done its work;
-        M(quorum.kubeadm.node_registration) notes that.
+        C(quorum.kubeadm.site) notes that.
       type: bool
     certificates:
       description:
@@ -361,10 +361,10 @@ node:
     encryption:
       description:
         - How a control plane encrypts what it writes to etcd, without secrets. C(flag) is the file that its API server's flag names, None without.
-          C(layout) has the providers of each resource as M(quorum.kubeadm.encryption_keys) was given them; None without that file, and empty where
+          C(layout) has the providers of each resource as the collection has written them; None without that file, and empty where
           somebody else has written it.
         - C(own_layout) has the same of another file, if the flag names one.
-        - C(keyring) has the name and the mark of each key that M(quorum.kubeadm.encryption_keys) keeps here.
+        - C(keyring) has the name and the mark of each key that the collection keeps here.
         - C(has_plain_secret), with O(stored_secrets), says whether etcd has a Secret that is not encrypted; None if etcd did not answer.
       type: dict
       sample:
@@ -442,7 +442,7 @@ node:
       elements: dict
       sample: [{repository: kubernetes, expires: "2026-12-29", expired: false}]
     exempt_daemons:
-      description: The daemons that M(quorum.kubeadm.package_manager) has exempted from automatic restarts.
+      description: The daemons that the collection has exempted from automatic restarts.
       type: list
       elements: str
       sample: [containerd, kubelet]

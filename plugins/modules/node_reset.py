@@ -22,7 +22,7 @@ description:
   - Copies static pods that are not kubeadm's, the files that they mount, and the registry logins, credential providers and seccomp profiles in
     C(/var/lib/kubelet) to C(/var/lib/quorum.kubeadm/removed-static-pods). Your files that an interrupted restore or join had set aside
     are moved there too.
-  - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
+  - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and C(kubectl delete node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
 extends_documentation_fragment: [quorum.kubeadm.attributes.changes, quorum.kubeadm.cluster.pod_subnets]
 options:

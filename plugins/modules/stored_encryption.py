@@ -26,8 +26,6 @@ options:
   file:
     description: An EncryptionConfiguration on the host that has the new providers, in place of O(layout).
     type: path
-seealso:
-  - module: quorum.kubeadm.object_rewrite
 """
 
 EXAMPLES = r"""

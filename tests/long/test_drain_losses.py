@@ -107,7 +107,8 @@ def test_a_drain_stops_until_the_loss_is_announced_and_allowed(cluster: Cluster)
 
 def test_the_pods_that_a_drain_leaves_are_taken_out_of_their_services(cluster: Cluster) -> None:
     try:
-        cluster.start_command("withdrawal", "ansible", "w1", "-i", cluster.inventory.path, "--module-name=quorum.kubeadm.node_withdrawal").succeeds()
+        module = ("--module-name=quorum.kubeadm._node_removal", '--args={"node_withdrawal": {}}')
+        cluster.start_command("withdrawal", "ansible", "w1", "-i", cluster.inventory.path, *module).succeeds()
         pods = client.get("pods", "--all-namespaces", "--field-selector=spec.nodeName=w1")["items"]
         assert {one["status"] for pod in pods for one in pod["status"]["conditions"] if one["type"] == "Ready"} == {"False"}
     finally:

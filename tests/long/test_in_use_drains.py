@@ -158,7 +158,7 @@ def test_the_plan_finds_every_refusal_and_no_other(cluster):
                 "Node cp1.* rule cordon",
             )
             assert not refused.lines("^- .*(ledger|guard|coredns)")
-            asked = ("--module-name=quorum.kubeadm.admission_info", "--args=leaving=w1")
+            asked = ("--module-name=quorum.kubeadm._drain_info", '--args={"admission_info": {"leaving": ["w1"]}}')
             cluster.start_command("leaving", "ansible", "cp1", "-i", cluster.inventory.path, *asked).succeeds().says("rule nodes")
         assert pod_ids() == before
 

@@ -115,7 +115,7 @@ def test_a_node_is_deleted_although_nobody_removes_its_finalizer(cluster):
     """By the module that remove_node and the replacement of a node use."""
     client.kubectl("create", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "gone", "finalizers": [FINALIZER]}}))
     try:
-        module(cluster, "cp1", "lost_node", name="gone").says(f"so they were removed: {FINALIZER}")
+        module(cluster, "cp1", "_node_object", lost_node={"name": "gone"}).says(f"so they were removed: {FINALIZER}")
         assert "gone" not in client.nodes()
     finally:
         if "gone" in client.nodes():

@@ -78,7 +78,7 @@ def test_a_switch_that_turns_back_after_one_control_plane_loses_no_request(clust
             assert api_targets() == {"kubernetes": [(CP1.address, 6443)], "kubernetes-endpoint": [(VIP, 16443)]}
             assert nodes_with_own_dns() == set()
             # As if cp1 were the only one.
-            module = ("--module-name=quorum.kubeadm.dns_and_api", f"--args=api=servers addresses={CP1.address} port=6443")
+            module = ("--module-name=quorum.kubeadm._dns_and_api", f"--args=api=servers addresses={CP1.address} port=6443")
             cluster.start_command("release", "ansible", "cp1", "--become", "-i", cluster.inventory.path, *module).succeeds()
             assert list(api_targets()) == ["kubernetes"]
         finally:

@@ -102,7 +102,7 @@ def test_an_idle_client_notices_when_a_procedure_moves_the_vip(cluster):
     for one in clients:
         one.wait_for("its connection", lambda one=one: one.lines("^connected"))
     for state in ("away", "present"):
-        module = ("--module-name=quorum.kubeadm.address_handover", f"--args=address={vip} state={state}")
+        module = ("--module-name=quorum.kubeadm._proxy_traffic", "--args=" + json.dumps({"address_handover": {"address": str(vip), "state": state}}))
         cluster.start_command(state, "ansible", active.name, "-i", cluster.inventory.path, "--become", *module).succeeds()
     for one in clients:
         one.fails().says("^Connection(Reset|Aborted)Error")

@@ -43,6 +43,8 @@ def run_without_modules(directory: Path, *arguments: str) -> subprocess.Complete
             if path.name != "modules":
                 (collection / path.relative_to(root)).symlink_to(path)
         for path in root.glob("plugins/modules/*.py"):
-            text = f"#!/usr/bin/python\n# module_fqn='quorum.kubeadm.{path.stem}'\n# <<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>\n"
+            # A step goes by its own name, with which the arguments begin.
+            name = "step=" if "run_step(" in path.read_text(encoding="utf-8") else f"module_fqn='quorum.kubeadm.{path.stem}'\n# "
+            text = f"#!/usr/bin/python\n# {name}<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>\n"
             (collection / path.relative_to(root)).write_text(text, encoding="utf-8")
     return run_in(directory, "ansible-playbook", *arguments, collections=directory / "collections")

@@ -21,7 +21,7 @@ from .task_files import ROOT, read
 # The file answer.MODULE.N is the answer to the N-th call of that module. An empty one is a lost connection.
 SSH = r"""#!/bin/sh
 cat > sent.$$
-sent=$(grep -aoE "module_fqn='[a-z_.]+'|\"state\": \"[a-z]+\"" sent.$$ | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
+sent=$(grep -aoE "module_fqn='[a-z_.]+'|step=..[a-z_]+\"|\"state\": \"[a-z]+\"" sent.$$ | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
 grep -aoE '"(script|failed|step|_raw_params)": "[^"]*"' sent.$$ >> arguments
 rm sent.$$
 [ -n "$sent" ] || exit 0
@@ -33,7 +33,7 @@ cat "$answer"
 """
 ANSWER = {"ping": "pong", "status": 0, "output": "", "obstacles": [], "interruptions": [], "wave": ["w1"], "rc": 0}
 NAMES = {
-    "gate_command": "gate",
+    "_gate_command": "gate",
     "pending_hook": "pending",
     "command": "hook",
     "pending_hook:absent": "settled",
@@ -100,7 +100,7 @@ def fixture_run(tmp_path, monkeypatch):
 
 
 def test_a_canary_finishes_the_interrupted_node_without_a_gate_and_stops_cleanly(run, tmp_path):
-    succeeds, calls, output = run("-ereboot_all=yes stop_after=1", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": None})
+    succeeds, calls, output = run("-ereboot_all=yes stop_after=1", nodes=marked("w2"), lease=UNFINISHED, answers={"_gate_command.1": None})
     assert (succeeds, calls) == (True, f"{VISIT} gate gate free")
     assert "Stopped early: stop_after=1 is reached. Not visited: w1." in output
     assert "reboot -i hosts.json -e @rules.yml --limit w1` (add your -e reboot_all) with the same options" in output
@@ -110,17 +110,17 @@ def test_a_canary_finishes_the_interrupted_node_without_a_gate_and_stops_cleanly
 
 
 def test_a_failed_gate_ends_the_run_and_its_output_stays_out_of_the_lease(run, tmp_path):
-    succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, hook=MANUAL_HOOK, answers={"gate_command.2": CLOSED})
+    succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, hook=MANUAL_HOOK, answers={"_gate_command.2": CLOSED})
     assert (succeeds, calls) == (False, f"gate {VISIT} gate marked") and CLOSED["output"] in output
     assert '"failed": "after w1: the gate ceph cannot run (exit status 127)"' in (tmp_path / "arguments").read_text()
     # Also after a left Lease, the first gate precedes whatever a procedure changes before its first wave.
-    assert re.search("gate_command|wave_info", (tmp_path / "calls").read_text())[0] == "gate_command"
+    assert re.search("_gate_command|wave_info", (tmp_path / "calls").read_text())[0] == "_gate_command"
 
 
 def test_a_gate_that_fails_at_the_start_leaves_nothing(run):
     # Loading a hook evaluates nothing of it, whatever its tags.
     hook = MANUAL_HOOK + "  tags: always\n- {command: a, loop: '{{ my.stdout | default(1) | from_json }}', tags: always}\n- meta: end_play"
-    assert run("-ereboot_all=yes", "-vvvv", hook=hook, answers={"gate_command.1": CLOSED})[:2] == (False, "gate free")
+    assert run("-ereboot_all=yes", "-vvvv", hook=hook, answers={"_gate_command.1": CLOSED})[:2] == (False, "gate free")
 
 
 @pytest.mark.parametrize(("answers", "result"), [({}, (True, "hook settled gate free")), ({"command.1": SECRET}, (False, "hook marked"))])
@@ -136,8 +136,8 @@ def test_a_failed_drain_is_undone_and_a_lost_hook_is_no_success(run, answers, ca
 @pytest.mark.parametrize(
     ("fails", "state", "lease"),
     [
-        ("package_manager.1", {}, "free"),
-        ("package_manager.1", {"lease": UNFINISHED}, "marked"),
+        ("_package_manager.1", {}, "free"),
+        ("_package_manager.1", {"lease": UNFINISHED}, "marked"),
         ("maintenance_gate.1", {}, "free"),
         ("maintenance_gate.1", {"lease": UNFINISHED}, "marked"),
         ("maintenance_gate.2", {}, "marked"),
@@ -155,7 +155,7 @@ def test_a_hook_with_a_missing_role_fails_its_visit(run):
 
 
 def test_a_gate_before_a_control_plane_says_how_to_return_a_worker(run):
-    succeeds, calls, output = run("-ereboot_all=yes", "--limit=cp2,w2", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": CLOSED})
+    succeeds, calls, output = run("-ereboot_all=yes", "--limit=cp2,w2", nodes=marked("w2"), lease=UNFINISHED, answers={"_gate_command.1": CLOSED})
     assert (succeeds, calls) == (False, "gate marked") and "returns any node" not in output
     assert re.search(r"with --limit w2\.\s+Correct this", output)
 
@@ -166,7 +166,7 @@ def test_a_hook_with_an_unknown_module_is_refused_before_the_lease(run, tmp_path
 
 
 def test_check_mode_waits_for_no_gate_and_a_canary_limits_the_wave(run):
-    answers = {"gate_command.1": {"status": 1, "output": "not met"}, "wave_info.1": {"wave": ["w1", "w2"]}}
+    answers = {"_gate_command.1": {"status": 1, "output": "not met"}, "wave_info.1": {"wave": ["w1", "w2"]}}
     succeeds, calls, output = run("-ereboot_all=yes stop_after=1 cluster_workers_at_once=2", "--check", answers=answers)
     assert (succeeds, calls) == (True, f"gate {VISIT} free") and "does not hold now" in output and "Would stop early" in output
 

@@ -50,8 +50,8 @@ def caches_after(directory, hosts, tasks, *options):
     play = {
         "hosts": "all",
         "gather_facts": False,
-        "module_defaults": {"quorum.kubeadm.file_part": {"path": "hunter2", "number": 0}},
-        "tasks": [{"quorum.kubeadm.file_part": {}, **keywords} for keywords in tasks],
+        "module_defaults": {"quorum.kubeadm._file_part": {"path": "hunter2", "number": 0}},
+        "tasks": [{"quorum.kubeadm._file_part": {}, **keywords} for keywords in tasks],
     }
     (directory / "hunter2").touch()
     (directory / "play.yml").write_text(yaml.safe_dump([play]))

@@ -26,7 +26,7 @@ def test_a_module_is_told_not_to_log_and_nothing_is_shown(tmp_path: Path, url: s
     (tmp_path / "ssh").write_text(SSH)
     (tmp_path / "ssh").chmod(0o755)
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"cp1": {**HOST, "url": url}}}}))
-    tasks = [{"quorum.kubeadm.repository_probe": {"repositories": [{"url": "{{ url }}"}]}}]
+    tasks = [{"quorum.kubeadm._repository_probe": {"repositories": [{"url": "{{ url }}"}]}}]
     (tmp_path / "own.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
     done = run_without_modules(tmp_path, "-i", "hosts.yml", "own.yml", "-vvvv", "--diff")
     output = done.stdout + done.stderr

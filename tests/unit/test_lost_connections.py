@@ -25,7 +25,7 @@ from .task_files import FILES, ROOT, arguments, included, read, tasks
 
 # Records each module with its state, and answers for it. Nothing runs on any host.
 SSH = r"""#!/bin/sh
-sent=$(grep -aoE "module_fqn='[a-z_.]+'|\"state\": \"[a-z]+\"" | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
+sent=$(grep -aoE "module_fqn='[a-z_.]+'|step=..[a-z_]+\"|\"state\": \"[a-z]+\"" | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
 node=$(echo "$*" | sed -E 's/.* [ns]([0-9]+) .*/\1/; t; s/.*/primary/')
 case $sent in "") exit 0 ;; ping) echo '{"ping": "pong"}'; exit 0 ;; esac
 echo "$sent" >> "calls.$node"
@@ -177,7 +177,12 @@ def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_non
 
 @pytest.mark.parametrize(
     ("procedure", "number", "module"),
-    [("upgrade", 3, "config_files"), ("remove_node", 2, "address_handover:away"), ("reconfigure", 5, "apply_manifests"), ("reboot", 2, "apt_packages:updated")],
+    [
+        ("upgrade", 3, "config_files"),
+        ("remove_node", 2, "address_handover:away"),
+        ("reconfigure", 5, "apply_manifests"),
+        ("reboot", 2, "_apt_packages:updated"),
+    ],
 )
 def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Path, procedure: str, number: int, module: str) -> None:
     done = run(tmp_path, [visits(procedure), END], inventory([number]))
@@ -189,7 +194,7 @@ def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Pa
     ("playbook", "name", "module"),
     [
         ("tasks/upgrade/one_version.yml", "Prepare the workers", "apt_source"),
-        ("reboot.yml", "Download the updates before any node is drained", "apt_packages:updated"),
+        ("reboot.yml", "Download the updates before any node is drained", "_apt_packages:updated"),
         ("rotate_encryption_key.yml", "Rotate the encryption key", "api_server_answers"),
     ],
 )
@@ -222,7 +227,7 @@ def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_pat
     (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == "Prepare the workers"]
     done = run(tmp_path, [{**play, "hosts": "workers"}], inventory([0]), playbook)
     of_packages = [module for module in done.calls["0"] if module.startswith(("apt_", "systemd"))]
-    assert of_packages == ["apt_source", "apt_packages", "apt_packages", "apt_packages:latest", "apt_source", "apt_packages"], done.output
+    assert of_packages == ["apt_source", "_apt_packages", "_apt_packages", "_apt_packages:latest", "apt_source", "_apt_packages"], done.output
 
 
 def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: Path) -> None:

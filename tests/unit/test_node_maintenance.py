@@ -13,7 +13,7 @@ from .ansible_programs import run_in
 
 # Closing takes two seconds, and the proxy `idle` has no connections.
 SSH = r"""#!/bin/sh
-sent=$(grep -aoE "module_fqn='[a-z_.]+'|\"state\": \"[a-z]+\"|\"patience\": [0-9.]+" | paste -s)
+sent=$(grep -aoE "module_fqn='[a-z_.]+'|step=..[a-z_]+\"|\"state\": \"[a-z]+\"|\"patience\": [0-9.]+" | paste -s)
 host=$(echo "$*" | grep -owE 'cp1|cp2|idle' | head -1)
 echo "$host $sent" >> calls
 case $sent in *proxy_server*drained*) sleep 2 ;; esac

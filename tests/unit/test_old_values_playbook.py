@@ -42,14 +42,14 @@ def test_nothing_is_erased_where_a_host_only_returns_to_service(tmp_path: Path, 
     """Without a rewrite, there is no moment up to which to erase."""
     done = run(tmp_path, monkeypatch, [])
     assert done.code == 0, done.output
-    assert [call for call in done.calls["91"] if "old_values" in call] == ["etcd_old_values"]
+    assert [call for call in done.calls["91"] if "old_values" in call] == ["_etcd_old_values"]
 
 
 def test_old_values_are_erased_after_a_rewrite_although_no_key_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     done = run(tmp_path, monkeypatch, ["db has a Secret"])
 
-    assert [call.removeprefix("etcd_old_values") for call in done.calls["91"] if "old_values" in call] == ["", ":noted", ":erased", ""], done.output
-    assert done.calls["91"].index("maintenance_gate") < done.calls["91"].index("etcd_old_values:erased")
+    assert [call.removeprefix("_etcd_old_values") for call in done.calls["91"] if "old_values" in call] == ["", ":noted", ":erased", ""], done.output
+    assert done.calls["91"].index("maintenance_gate") < done.calls["91"].index("_etcd_old_values:erased")
     assert done.calls["90"].count("object_rewrite") == 2
     assert "since on n91 db has a Secret" in done.output
     # The stub finds the value in the last search too.

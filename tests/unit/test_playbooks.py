@@ -82,7 +82,7 @@ def test_the_time_for_the_pod_network_counts_wherever_nodes_are_waited_for() -> 
     assert set(given) == {"{{ plan.inputs.pod_network_timeout }}"}
     for role in ("calico", "manifests"):
         modules = [given for task in read(ROOT / f"roles/{role}/tasks/main.yml") for name, given in task.items() if name.startswith("quorum.kubeadm.")]
-        assert {given.get("timeout") for given in modules} == {f"{{{{ {role}_timeout }}}}"}
+        assert {given.get("calico_info", given).get("timeout") for given in modules} == {f"{{{{ {role}_timeout }}}}"}
 
 
 def test_every_package_manager_waits_for_its_lock() -> None:
@@ -90,7 +90,7 @@ def test_every_package_manager_waits_for_its_lock() -> None:
     every = [task for path in FILES for task in tasks(read(path))]
     assert [task["name"] for task in every if {f"ansible.builtin.{name}" for name in ("apt", "dpkg_selections", "package")} & set(task)] == []
     before_dnf = [before for before, task in zip(every, every[1:]) if "ansible.builtin.dnf" in task]
-    assert before_dnf and all(task.get("quorum.kubeadm.package_manager", {}).get("wait") for task in before_dnf)
+    assert before_dnf and all(task.get("quorum.kubeadm._package_manager", {}).get("wait") for task in before_dnf)
 
 
 def test_kubectl_passes_no_proxy() -> None:
@@ -152,7 +152,7 @@ def test_the_name_of_every_play_fits_its_column_of_the_terminal() -> None:
 
 def test_a_borrower_waits_for_the_processes_of_the_run_whose_name_it_removes_from_the_lease() -> None:
     wait, borrow = read(ROOT / "playbooks/tasks/lease/borrow.yml")
-    assert (wait["quorum.kubeadm.run_processes"], wait["loop"]) == ({"run": "{{ plan.lease.takes_over }}"}, "{{ plan.lease.waits_for }}")
+    assert (wait["quorum.kubeadm._run_processes"], wait["loop"]) == ({"run": "{{ plan.lease.takes_over }}"}, "{{ plan.lease.waits_for }}")
     assert borrow["quorum.kubeadm.procedure_lease"]["state"] == "borrowed"
 
 
@@ -168,7 +168,7 @@ def test_a_borrower_waits_for_the_processes_of_the_run_whose_name_it_removes_fro
     ],
 )
 def test_coredns_is_spread_after_drains(differs: dict[str, Any], failed: list[str], spreads: bool) -> None:
-    (task,) = [task for task in tasks(read(ROOT / "playbooks/end.yml")[0]["tasks"]) if "quorum.kubeadm.dns_spread" in task]
+    (task,) = [task for task in tasks(read(ROOT / "playbooks/end.yml")[0]["tasks"]) if "dns_spread" in task.get("quorum.kubeadm._addons", {})]
     plan = {"drains": True, "leaving": {}, "nodes": {"cp1": {}, "w1": {}}, "inputs": {"kubeadm_defaults": False}, **differs}
     assert all(holds(condition, plan=plan, failed=failed) for condition in task["when"]) is spreads
     assert task["failed_when"] is False

@@ -14,7 +14,7 @@ from .test_lost_connections import FIRST, inventory
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
 SSH = r"""#!/bin/sh
-grep -aq "module_fqn='[a-z_.]*wave_info'" || { echo '{"serving": {"port_80": ["n1", "n2"]}}'; exit 0; }
+grep -aq 'step={"wave_info"' || { echo '{"serving": {"port_80": ["n1", "n2"]}}'; exit 0; }
 answer=$(head -1 answers); sed -i 1d answers
 [ -n "$answer" ] && echo "$answer" || { echo "Connection reset by peer" >&2; exit 255; }
 """

@@ -1,10 +1,11 @@
 ---
 # One host does it for all, so that a failure keeps the change from the others.
 - name: Add the new names to the API servers' certificates, one at a time
-  quorum.kubeadm.api_server_certificate:
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ plan.nodes[item].init_configuration }}"
-    present: "{{ change.hosts[item].added_names }}"
+  quorum.kubeadm._endpoint_change:
+    api_server_certificate:
+      cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+      init_configuration: "{{ plan.nodes[item].init_configuration }}"
+      present: "{{ change.hosts[item].added_names }}"
   delegate_to: "{{ item }}"
   loop: "{{ change.stages.certificates }}"
   loop_control:

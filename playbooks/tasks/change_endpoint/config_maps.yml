@@ -6,10 +6,12 @@
   when: dns_and_api | length > 0
 
 - name: Update kube-proxy and cluster-info
-  quorum.kubeadm.endpoint_config_maps:
-    server: "{{ change.server }}"
-    change: "{{ change.id }}"
+  quorum.kubeadm._config_maps:
+    endpoint_config_maps:
+      server: "{{ change.server }}"
+      change: "{{ change.id }}"
 
 - name: Update kubeadm-config
-  quorum.kubeadm.kubeadm_config_maps:
-    cluster: "{{ change.documents.beside_old }}"
+  quorum.kubeadm._config_maps:
+    kubeadm_config_maps:
+      cluster: "{{ change.documents.beside_old }}"

@@ -1,4 +1,5 @@
 ---
 - name: Release the old virtual IP, and remove the record
-  quorum.kubeadm.old_endpoint:
-    state: absent
+  quorum.kubeadm._endpoint_change:
+    old_endpoint:
+      state: absent

@@ -1,5 +1,6 @@
 ---
 - name: Record the old endpoint
-  quorum.kubeadm.old_endpoint:
-    state: recorded
-    record: "{{ own.record }}"
+  quorum.kubeadm._endpoint_change:
+    old_endpoint:
+      state: recorded
+      record: "{{ own.record }}"

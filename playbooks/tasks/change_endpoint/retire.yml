@@ -1,15 +1,17 @@
 ---
 # A connection to an address that has vanished hangs for 45 seconds, and an operator would lose its Lease.
 - name: Make pods reconnect to the new endpoint
-  quorum.kubeadm.old_endpoint:
-    state: disconnected
-    peers: "{{ change.hosts[plan.primary].old_peers }}"
+  quorum.kubeadm._endpoint_change:
+    old_endpoint:
+      state: disconnected
+      peers: "{{ change.hosts[plan.primary].old_peers }}"
   when: plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'move_api') | length > 0
 
 - name: Stop the daemons of the old endpoint
-  quorum.kubeadm.old_proxy:
-    name: "{{ item.name }}"
-    manifest: "{{ item.manifest }}"
+  quorum.kubeadm._endpoint_change:
+    old_proxy:
+      name: "{{ item.name }}"
+      manifest: "{{ item.manifest }}"
   loop: "{{ own.retired }}"
   loop_control:
     label: "{{ item.name }}"
@@ -31,16 +33,18 @@
   when: inventory_hostname in plan.nodes
 
 - name: Remove the old names from kubeadm-config
-  quorum.kubeadm.kubeadm_config_maps:
-    cluster: "{{ change.documents.last }}"
+  quorum.kubeadm._config_maps:
+    kubeadm_config_maps:
+      cluster: "{{ change.documents.last }}"
   when: inventory_hostname == plan.primary
 
 # As in certificates.yml.
 - name: Remove the old names from the API servers' certificates, one at a time
-  quorum.kubeadm.api_server_certificate:
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ plan.nodes[item].init_configuration }}"
-    absent: "{{ change.hosts[item].removed_names }}"
+  quorum.kubeadm._endpoint_change:
+    api_server_certificate:
+      cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+      init_configuration: "{{ plan.nodes[item].init_configuration }}"
+      absent: "{{ change.hosts[item].removed_names }}"
   delegate_to: "{{ item }}"
   loop: "{{ change.hosts | dict2items | selectattr('value.removed_names') | map(attribute='key') }}"
   loop_control:

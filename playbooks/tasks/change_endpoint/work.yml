@@ -1,8 +1,9 @@
 ---
 # One node moves to the new endpoint.
 - name: Restart the API server with the shutdown flags
-  quorum.kubeadm.api_server_flags:
-    flags: "{{ plan.change_endpoint.hosts[inventory_hostname].flags }}"
+  quorum.kubeadm._endpoint_change:
+    api_server_flags:
+      flags: "{{ plan.change_endpoint.hosts[inventory_hostname].flags }}"
   when: plan.change_endpoint.hosts[inventory_hostname].flags | length > 0
   register: __visit_restarted
 
@@ -18,7 +19,8 @@
   register: __visit_named
 
 - name: Point the kubeconfigs at the new endpoint
-  quorum.kubeadm.endpoint_kubeconfigs:
-    server: "{{ plan.change_endpoint.server }}"
-    old_peers: "{{ plan.change_endpoint.hosts[inventory_hostname].old_peers }}"
+  quorum.kubeadm._endpoint_change:
+    endpoint_kubeconfigs:
+      server: "{{ plan.change_endpoint.server }}"
+      old_peers: "{{ plan.change_endpoint.hosts[inventory_hostname].old_peers }}"
   register: __visit_pointed

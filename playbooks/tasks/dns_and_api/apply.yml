@@ -1,7 +1,7 @@
 ---
 # `dns_and_api` is the result of the filter dns_and_api_work.
 - name: Set how pods reach DNS and the API
-  quorum.kubeadm.dns_and_api:
+  quorum.kubeadm._dns_and_api:
     dns: "{{ dns_and_api.dns | default(omit) }}"
     wait: "{{ dns_and_api.wait | default(omit) }}"
     api: "{{ dns_and_api.api | default(omit) }}"

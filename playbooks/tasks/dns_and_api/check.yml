@@ -1,7 +1,7 @@
 ---
 # A dry run of apply.yml, before anything changes.
 - name: Check that pods will still reach DNS and the API
-  quorum.kubeadm.dns_and_api:
+  quorum.kubeadm._dns_and_api:
     dns: "{{ dns_and_api.dns | default(omit) }}"
     api: "{{ dns_and_api.api | default(omit) }}"
     addresses: "{{ dns_and_api.addresses | default(omit) }}"

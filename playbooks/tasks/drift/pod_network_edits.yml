@@ -15,7 +15,7 @@
                                           address_detection=calico_address_detection | default('kubernetes-internal-ip')) }}
   block:
     - name: Check whether Calico's manifest has other images
-      quorum.kubeadm.manifest_edits_info:
+      quorum.kubeadm._manifest_edits_info:
         definitions: "{{ __calico_objects }}"
         stage: check
       vars:
@@ -25,7 +25,7 @@
       register: __pod_network_images
 
     - name: Compare the manifest with the edits in the cluster
-      quorum.kubeadm.manifest_edits_info:
+      quorum.kubeadm._manifest_edits_info:
         definitions: "{{ __calico_objects if __is_calico else lookup('quorum.kubeadm.manifest_documents', *__manifests) }}"
         stage: "{{ __edits_stage }}"
       when: not __pod_network_images.same_images | default(false)

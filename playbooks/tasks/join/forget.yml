@@ -8,9 +8,10 @@
   when: inventory_hostname in plan.joining and found.node.state == 'half_joined'
 
 - name: Delete stale Node objects
-  quorum.kubeadm.lost_node:
-    name: "{{ item.name }}"
-    address: "{{ item.address }}"
+  quorum.kubeadm._node_object:
+    lost_node:
+      name: "{{ item.name }}"
+      address: "{{ item.address }}"
   loop: "{{ plan.stale_nodes }}"
   delegate_to: "{{ plan.primary }}"
   run_once: true

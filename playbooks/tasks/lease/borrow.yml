@@ -3,7 +3,7 @@
 
 # Once the Lease is returned, it no longer names the interrupted run, so no later run can wait for it.
 - name: Wait for the processes of an interrupted run to exit
-  quorum.kubeadm.run_processes:
+  quorum.kubeadm._run_processes:
     run: "{{ plan.lease.takes_over }}"
   when: not ansible_check_mode
   delegate_to: "{{ item }}"

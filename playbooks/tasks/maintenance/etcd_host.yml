@@ -2,8 +2,9 @@
 # A dedicated etcd host has no Node to drain: its member may stop while the others keep the quorum.
 # `etcd_work` is the procedure's task file for such a host, if that is not `work`.
 - name: Check that etcd tolerates the loss of the member
-  quorum.kubeadm.maintenance_gate:
-    node: "{{ visit.name }}"
+  quorum.kubeadm._visit:
+    maintenance_gate:
+      node: "{{ visit.name }}"
   delegate_to: "{{ plan.etcd.serving[inventory_hostname] }}"
   register: __visit_gate
 

@@ -1,6 +1,7 @@
 ---
 - name: Find the nodes that serve the forwarded ports
-  quorum.kubeadm.forwarded_node:
+  quorum.kubeadm._proxy_traffic:
+    forwarded_node: {}
   vars:
     __forwarders: "{{ ansible_play_batch | map('extract', plan.visits) | map(attribute='forwarders', default=[]) | flatten }}"
   delegate_to: "{{ __forwarders | first | default(inventory_hostname) }}"

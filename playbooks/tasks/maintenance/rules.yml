@@ -25,7 +25,7 @@
   when: planned.rules is defined and walk.visits.nodes | length == 0 and (plan.lease.left or planned.rules.pending | length > 0)
   block:
     - name: Wait for the processes of an interrupted run to exit
-      quorum.kubeadm.run_processes:
+      quorum.kubeadm._run_processes:
         run: "{{ plan.lease.takes_over }}"
       delegate_to: "{{ item }}"
       loop: "{{ plan.lease.waits_for }}"

@@ -6,7 +6,8 @@
 
 # If this connection is lost, the next run repeats the hook.
 - name: Record that the hook has run
-  quorum.kubeadm.pending_hook:
-    node: "{{ plan.visits[inventory_hostname].name }}"
-    state: absent
+  quorum.kubeadm._visit:
+    pending_hook:
+      node: "{{ plan.visits[inventory_hostname].name }}"
+      state: absent
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"

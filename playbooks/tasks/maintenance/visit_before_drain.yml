@@ -1,8 +1,9 @@
 ---
 # First, so that whatever the hook does is undone, wherever the run ends.
 - name: Record that the hook after the return is pending
-  quorum.kubeadm.pending_hook:
-    node: "{{ visit.name }}"
+  quorum.kubeadm._visit:
+    pending_hook:
+      node: "{{ visit.name }}"
   delegate_to: "{{ visit.serving }}"
   when: planned.rules.hooks.after_return is defined
   register: __visit_hook_pending

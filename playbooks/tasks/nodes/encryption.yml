@@ -1,7 +1,7 @@
 ---
 # Gives a control plane the providers of `layout`. The secrets go past the plan, from the control planes that have them and from the inventory.
 - name: Read or generate the encryption keys
-  quorum.kubeadm.encryption_keys:
+  quorum.kubeadm._encryption_keys:
     state: offered
     layout: "{{ (__keys_holder == plan.primary) | ternary(layout, {}) }}"
   loop: "{{ plan.encryption.holders }}"
@@ -14,7 +14,7 @@
   register: __visit_keys_offered
 
 - name: Write the encryption configuration
-  quorum.kubeadm.encryption_keys:
+  quorum.kubeadm._encryption_keys:
     state: written
     layout: "{{ layout }}"
     offers: "{{ __visit_keys_offered.results | selectattr('offer', 'defined') | map(attribute='offer') | list }}"

@@ -12,17 +12,19 @@
       register: tested_ports
 
     - name: Answer the VRRP probes of the other proxies
-      quorum.kubeadm.vrrp_probe:
-        state: echo
-        address: "{{ plan.vrrp_tests[inventory_hostname].address }}"
-        peers: "{{ plan.vrrp_tests[inventory_hostname].peers }}"
+      quorum.kubeadm._network_probe:
+        vrrp_probe:
+          state: echo
+          address: "{{ plan.vrrp_tests[inventory_hostname].address }}"
+          peers: "{{ plan.vrrp_tests[inventory_hostname].peers }}"
       when: inventory_hostname in plan.vrrp_tests
 
     - name: Send VRRP probes to the other proxies
-      quorum.kubeadm.vrrp_probe:
-        state: probe
-        address: "{{ plan.vrrp_tests[inventory_hostname].address }}"
-        peers: "{{ plan.vrrp_tests[inventory_hostname].peers }}"
+      quorum.kubeadm._network_probe:
+        vrrp_probe:
+          state: probe
+          address: "{{ plan.vrrp_tests[inventory_hostname].address }}"
+          peers: "{{ plan.vrrp_tests[inventory_hostname].peers }}"
       when: inventory_hostname in plan.vrrp_tests
       register: tested_vrrp
 

@@ -1,6 +1,6 @@
 ---
 - name: Exempt the daemons from automatic restarts, and renew repository keys
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     daemons: "{{ plan.package_managers[inventory_hostname] }}"
     key_urls:
       kubernetes: "{{ plan.inputs.repository_key_url | quorum.kubeadm.with_login(cluster_repository_key_url | default('')) }}"

@@ -11,7 +11,7 @@
   register: __bundle_tested
 
 - name: Test the package repositories
-  quorum.kubeadm.repository_probe:
+  quorum.kubeadm._repository_probe:
     repositories: "{{ planned.plan.repository_tests[inventory_hostname].repositories }}"
     packages: "{{ __remaining }}"
     bundle_advice: "{{ __bundle_tested.advice | default('') }}"

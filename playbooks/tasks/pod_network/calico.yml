@@ -17,7 +17,7 @@
 
 # Not in the manifest, because reconfigure changes them; and before the wait, because pods that are not ready yet are replaced all at once.
 - name: Set the ping timeouts of calico-node
-  quorum.kubeadm.dns_and_api:
+  quorum.kubeadm._dns_and_api:
     ping_budgets: "{{ __pings.ping_budgets }}"
     timeout: "{{ plan.inputs.pod_network_timeout }}"
   vars:

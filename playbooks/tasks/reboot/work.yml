@@ -15,10 +15,11 @@
 
     # The updates may have taken minutes.
     - name: Check again that the cluster tolerates the loss of the host
-      quorum.kubeadm.maintenance_gate:
-        node: "{{ visit.name }}"
-        absent: "{{ plan.left_behind.nodes }}"
-        timeout: 300
+      quorum.kubeadm._visit:
+        maintenance_gate:
+          node: "{{ visit.name }}"
+          absent: "{{ plan.left_behind.nodes }}"
+          timeout: 300
       delegate_to: "{{ plan.etcd.serving[inventory_hostname] | default(visit.serving) }}"
       when: visit.control_plane or inventory_hostname in plan.etcd_hosts
       register: __visit_still_spare

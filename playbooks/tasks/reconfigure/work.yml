@@ -1,9 +1,10 @@
 ---
 # One node gets the settings that are described for it.
 - name: Check that the node still has room for its reservations
-  quorum.kubeadm.node_room:
-    node: "{{ visit.name }}"
-    needed: "{{ plan.reconfigure.room[inventory_hostname] }}"
+  quorum.kubeadm._drain_info:
+    node_room:
+      node: "{{ visit.name }}"
+      needed: "{{ plan.reconfigure.room[inventory_hostname] }}"
   delegate_to: "{{ visit.serving }}"
   when: inventory_hostname in plan.reconfigure.room
   register: __visit_room
@@ -20,11 +21,12 @@
   register: __visit_marked
 
 - name: Back up the affected files for a rollback
-  quorum.kubeadm.kubeadm_reconfigure:
-    state: kept
-    resumed: "{{ inventory_hostname in plan.todo }}"
-    files: "{{ file_paths }}"
-    forget_answers: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
+  quorum.kubeadm._kubeadm_host:
+    kubeadm_reconfigure:
+      state: kept
+      resumed: "{{ inventory_hostname in plan.todo }}"
+      files: "{{ file_paths }}"
+      forget_answers: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
   register: __visit_kept
 
 # After a killed run, the node may have the harmful settings already.
@@ -71,22 +73,23 @@
   when: node.control_plane and plan.kubelet_certificates.requested
 
 - name: Apply the configuration to the node's components
-  quorum.kubeadm.kubeadm_reconfigure:
-    state: "{{ tests_with_pod | ternary('tried', 'present') }}"
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ node.init_configuration }}"
-    kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
-    kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
-    patches: "{{ node.patches }}"
-    control_plane: "{{ node.control_plane }}"
-    components: "{{ change.components }}"
-    certificate: "{{ change.certificate }}"
-    # The other control planes get the same settings.
-    canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
-    files: "{{ file_paths }}"
-    node_loss_budget: "{{ plan.inputs.node_loss_budget | default(0, true) }}"
-    # Nothing restarts after this, so the return to service need not compare again.
-    forget_answers: true
+  quorum.kubeadm._kubeadm_host:
+    kubeadm_reconfigure:
+      state: "{{ tests_with_pod | ternary('tried', 'present') }}"
+      cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+      init_configuration: "{{ node.init_configuration }}"
+      kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
+      kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
+      patches: "{{ node.patches }}"
+      control_plane: "{{ node.control_plane }}"
+      components: "{{ change.components }}"
+      certificate: "{{ change.certificate }}"
+      # The other control planes get the same settings.
+      canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
+      files: "{{ file_paths }}"
+      node_loss_budget: "{{ plan.inputs.node_loss_budget | default(0, true) }}"
+      # Nothing restarts after this, so the return to service need not compare again.
+      forget_answers: true
   register: __visit_reconfigured
 
 - name: Test the node with its kubelet's new settings
@@ -96,15 +99,16 @@
   when: tests_with_pod
 
 - name: Keep the new settings, or take them back
-  quorum.kubeadm.kubeadm_reconfigure:
-    state: concluded
-    harm: "{{ __visit_pod_after.problem }}"
+  quorum.kubeadm._kubeadm_host:
+    kubeadm_reconfigure:
+      state: concluded
+      harm: "{{ __visit_pod_after.problem }}"
   when: tests_with_pod
   register: __visit_concluded
 
 # The last reconciler has emptied them, and the workers' visits can take hours.
 - name: Write the Endpoints of the Service kubernetes
-  quorum.kubeadm.dns_and_api:
+  quorum.kubeadm._dns_and_api:
     api: endpoint
     addresses: "{{ dns_and_api.addresses }}"
     port: "{{ dns_and_api.port }}"

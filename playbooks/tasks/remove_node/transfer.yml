@@ -1,14 +1,14 @@
 ---
 # One part at a time, in the controller's memory only.
 - name: Read a part of the archive
-  quorum.kubeadm.file_part:
+  quorum.kubeadm._file_part:
     path: "{{ __visit_packed.path }}"
     number: "{{ __part }}"
   no_log: true
   register: __visit_part
 
 - name: Write that part
-  quorum.kubeadm.file_part:
+  quorum.kubeadm._file_part:
     path: "{{ __visit_packed.path }}"
     number: "{{ __part }}"
     content: "{{ __visit_part.content }}"

@@ -18,14 +18,16 @@
       register: __visit_moved
 
     - name: Take the remaining pods out of their Services
-      quorum.kubeadm.node_withdrawal:
+      quorum.kubeadm._node_removal:
+        node_withdrawal: {}
       when: visit.enters
       register: __visit_withdrawn
 
     - name: Move the virtual IP to another host
-      quorum.kubeadm.address_handover:
-        address: "{{ visit.address }}"
-        state: away
+      quorum.kubeadm._proxy_traffic:
+        address_handover:
+          address: "{{ visit.address }}"
+          state: away
       # Whoever was taken out of service has done so.
       when: visit.address | length > 0 and not visit.enters and not leaving.dead
       register: __visit_handed_over
@@ -59,10 +61,11 @@
       when: not leaving.dead
 
     - name: Delete the Node object
-      quorum.kubeadm.lost_node:
-        name: "{{ visit.name }}"
-        # Of a machine that was cleaned, nobody has to wait until the cluster has noticed.
-        address: "{{ leaving.dead | ternary('', leaving.address) }}"
+      quorum.kubeadm._node_object:
+        lost_node:
+          name: "{{ visit.name }}"
+          # Of a machine that was cleaned, nobody has to wait until the cluster has noticed.
+          address: "{{ leaving.dead | ternary('', leaving.address) }}"
       delegate_to: "{{ visit.serving }}"
       register: __visit_forgotten
 

@@ -24,17 +24,19 @@
   when: inventory_hostname in plan.metrics.addresses and found.node.exposes_metrics | default(false)
 
 - name: Update the etcd member
-  quorum.kubeadm.node_address:
-    stage: member
-    moves: "{{ step.moves[inventory_hostname] }}"
-    etcd_endpoints: "{{ step.etcd_endpoints }}"
+  quorum.kubeadm._repair_host:
+    node_address:
+      stage: member
+      moves: "{{ step.moves[inventory_hostname] }}"
+      etcd_endpoints: "{{ step.etcd_endpoints }}"
   when: inventory_hostname in step.moves and node.runs_etcd
   register: __repair_address_member
 
 - name: Give the API servers the addresses of the etcd hosts
-  quorum.kubeadm.api_server_flags:
-    flags:
-      etcd-servers: "{{ step.etcd_endpoints | join(',') }}"
+  quorum.kubeadm._endpoint_change:
+    api_server_flags:
+      flags:
+        etcd-servers: "{{ step.etcd_endpoints | join(',') }}"
   throttle: 1
   when: found.node.state == 'control_plane' and step.moves | select('in', plan.etcd_hosts) | length > 0
   register: __repair_address_servers
@@ -43,29 +45,33 @@
   when: step.is_endpoint and inventory_hostname in plan.nodes
   block:
     - name: Update kube-proxy and cluster-info
-      quorum.kubeadm.endpoint_config_maps:
-        server: https://{{ plan.endpoint.host_port }}
+      quorum.kubeadm._config_maps:
+        endpoint_config_maps:
+          server: https://{{ plan.endpoint.host_port }}
       when: inventory_hostname == plan.primary
       register: __repair_address_config_maps
 
     - name: Point the kubeconfigs at the new address
-      quorum.kubeadm.endpoint_kubeconfigs:
-        server: https://{{ plan.endpoint.host_port }}
+      quorum.kubeadm._endpoint_change:
+        endpoint_kubeconfigs:
+          server: https://{{ plan.endpoint.host_port }}
       register: __repair_address_kubeconfigs
 
 - name: Update kubeadm-config and wait for the Nodes
-  quorum.kubeadm.node_address:
-    stage: cluster
-    moves: "{{ step.shared }}"
-    nodes: "{{ step.nodes }}"
+  quorum.kubeadm._repair_host:
+    node_address:
+      stage: cluster
+      moves: "{{ step.shared }}"
+      nodes: "{{ step.nodes }}"
   delegate_to: "{{ plan.primary }}"
   when: inventory_hostname == step.moves | first
   register: __repair_address_cluster
 
 - name: Restart kube-proxy and the pod network
-  quorum.kubeadm.node_address:
-    stage: network
-    moves: "{{ step.shared }}"
+  quorum.kubeadm._repair_host:
+    node_address:
+      stage: network
+      moves: "{{ step.shared }}"
   when: inventory_hostname in plan.nodes and (inventory_hostname in step.moves or step.is_endpoint)
   register: __repair_address_network
 
@@ -80,8 +86,9 @@
     - step.moves.values() | map('dict2items') | flatten | selectattr('value', 'in', plan.charts.pod_network | to_json) | length > 0
 
 - name: Finish the move
-  quorum.kubeadm.node_address:
-    stage: finish
-    moves: "{{ step.moves[inventory_hostname] }}"
+  quorum.kubeadm._repair_host:
+    node_address:
+      stage: finish
+      moves: "{{ step.moves[inventory_hostname] }}"
   when: inventory_hostname in step.moves
   register: __repair_address_finished

@@ -1,9 +1,10 @@
 ---
 - name: Lock out other runs
-  quorum.kubeadm.repair_lock:
-    run: "{{ plan.lease.run }}"
-    dead: "{{ __round.lock.dead }}"
-    lease: "{{ item == __round.lock.lease }}"
+  quorum.kubeadm._repair_host:
+    repair_lock:
+      run: "{{ plan.lease.run }}"
+      dead: "{{ __round.lock.dead }}"
+      lease: "{{ item == __round.lock.lease }}"
   delegate_to: "{{ item }}"
   loop: "{{ __round.lock.hosts[inventory_hostname] | default([]) }}"
 

@@ -1,4 +1,5 @@
 ---
 - name: Restart the kubelet without the checkpoint that it refuses
-  quorum.kubeadm.kubelet_checkpoint:
+  quorum.kubeadm._repair_host:
+    kubelet_checkpoint: {}
   register: __repair_checkpoint

@@ -5,16 +5,18 @@
   when: step.power_off | length > 0
 
 - name: Check that nothing answers at the workers' addresses
-  quorum.kubeadm.dead_machine:
-    name: "{{ item.name }}"
-    addresses: "{{ item.addresses }}"
-    advice: It was not declared out of service. Power it off, and run the same command again
+  quorum.kubeadm._network_probe:
+    dead_machine:
+      name: "{{ item.name }}"
+      addresses: "{{ item.addresses }}"
+      advice: It was not declared out of service. Power it off, and run the same command again
   loop: "{{ step.machines }}"
   loop_control:
     label: "{{ item.name }}"
 
 - name: Declare the workers out of service, and wait until their pods are deleted
-  quorum.kubeadm.repair_taint:
-    names: "{{ step.machines | map(attribute='name') }}"
-    state: present
+  quorum.kubeadm._repair_cluster:
+    repair_taint:
+      names: "{{ step.machines | map(attribute='name') }}"
+      state: present
   register: __repair_freed

@@ -1,6 +1,6 @@
 ---
 - name: Restore how pods reach DNS and the API
-  quorum.kubeadm.dns_and_api:
+  quorum.kubeadm._dns_and_api:
     dns: "{{ step.dns | default(omit) }}"
     api: "{{ step.api | default(omit) }}"
     addresses: "{{ step.addresses | default(omit) }}"

@@ -8,7 +8,7 @@
         __archive_wanted: "{{ step.archive }}"
 
     - name: Read the key from a control plane's keyring
-      quorum.kubeadm.encryption_keys:
+      quorum.kubeadm._encryption_keys:
         state: offered
       loop: "{{ step.keepers }}"
       loop_control:
@@ -18,23 +18,26 @@
       register: __repair_keys_offered
 
     - name: Add the key, and wait until the objects can be read
-      quorum.kubeadm.repair_encryption:
-        state: readable
-        groups: "{{ step.groups }}"
-        secrets: "{{ cluster_encryption_keys | default([], true) | to_json | b64encode }}"
-        keyrings: "{{ __repair_keys_offered.results | default([]) | selectattr('offer', 'defined') | map(attribute='offer') | list }}"
-        offer: "{{ __repair_archived.offer | default(omit) }}"
+      quorum.kubeadm._repair_cluster:
+        repair_encryption:
+          state: readable
+          groups: "{{ step.groups }}"
+          secrets: "{{ cluster_encryption_keys | default([], true) | to_json | b64encode }}"
+          keyrings: "{{ __repair_keys_offered.results | default([]) | selectattr('offer', 'defined') | map(attribute='offer') | list }}"
+          offer: "{{ __repair_archived.offer | default(omit) }}"
       register: __repair_keys_added
 
 - name: Check that no API server has the key
-  quorum.kubeadm.repair_encryption:
-    state: unreadable
-    groups: "{{ step.groups }}"
+  quorum.kubeadm._repair_cluster:
+    repair_encryption:
+      state: unreadable
+      groups: "{{ step.groups }}"
   when: "'deletes' in step"
 
 - name: Copy the objects, and delete them from etcd
-  quorum.kubeadm.repair_encryption:
-    state: deleted
-    groups: "{{ step.groups }}"
+  quorum.kubeadm._repair_cluster:
+    repair_encryption:
+      state: deleted
+      groups: "{{ step.groups }}"
   when: inventory_hostname == step.deletes | default('')
   register: __repair_objects_deleted

@@ -1,7 +1,8 @@
 ---
 - name: Register the node again
-  quorum.kubeadm.node_registration:
-    configuration: "{{ node.init_configuration }}"
+  quorum.kubeadm._kubeadm_phases:
+    node_registration:
+      configuration: "{{ node.init_configuration }}"
 
 - name: Set the node's labels and taints
   quorum.kubeadm.node_marks:
@@ -13,7 +14,8 @@
   when: node.marks | length > 0
 
 - name: Wait for the cloud controller manager
-  quorum.kubeadm.wait_for_cloud_controller:
-    nodes: ["{{ node.name }}"]
-    timeout: "{{ plan.inputs.pod_network_timeout }}"
+  quorum.kubeadm._node_object:
+    wait_for_cloud_controller:
+      nodes: ["{{ node.name }}"]
+      timeout: "{{ plan.inputs.pod_network_timeout }}"
   delegate_to: "{{ plan.primary }}"

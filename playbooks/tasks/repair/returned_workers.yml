@@ -1,5 +1,6 @@
 ---
 - name: Remove the out-of-service taint
-  quorum.kubeadm.repair_taint:
-    names: "{{ step.names }}"
-    state: absent
+  quorum.kubeadm._repair_cluster:
+    repair_taint:
+      names: "{{ step.names }}"
+      state: absent

@@ -3,8 +3,9 @@
   ansible.builtin.import_tasks: ../verify/ports.yml
 
 - name: Count the encrypted objects in etcd
-  quorum.kubeadm.repair_encryption:
-    state: counted
+  quorum.kubeadm._repair_cluster:
+    repair_encryption:
+      state: counted
   when: inventory_hostname == plan.repair.surveyor and __round.encrypted | default(none) is none
   register: __encrypted
 

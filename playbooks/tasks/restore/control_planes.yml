@@ -5,9 +5,6 @@
     __restore_holder: "{{ (plan.etcd.joining | map(attribute='host') | list + [plan.primary]) | first }}"
     __restore_staged: "{{ hostvars[__restore_holder].__restore_prepared }}"
   module_defaults:
-    quorum.kubeadm.replaced_control_plane:
-      cri_socket: "{{ node.init_configuration.nodeRegistration.criSocket | default(omit) }}"
-      etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
     quorum.kubeadm.kubeadm_restore:
       archive: "{{ (plan.restore.host | length > 0) | ternary(omit, plan.restore.path) }}"
       identity: "{{ plan.words.restore_identity | default(omit, true) }}"
@@ -38,13 +35,19 @@
       register: __restore_checked
 
     - name: Stop the old control planes and back up their data
-      quorum.kubeadm.replaced_control_plane:
-        pod_subnets: "{{ plan.inputs.pod_subnets }}"
+      quorum.kubeadm._restore_node:
+        replaced_control_plane:
+          cri_socket: "{{ node.init_configuration.nodeRegistration.criSocket | default(omit) }}"
+          etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
+          pod_subnets: "{{ plan.inputs.pod_subnets }}"
       when: plan.restore.path | length > 0 and node.control_plane
 
     # After all API servers, so that none writes to one of the members that are left.
     - name: Stop the old etcd members and back up their data
-      quorum.kubeadm.replaced_control_plane:
+      quorum.kubeadm._restore_node:
+        replaced_control_plane:
+          cri_socket: "{{ node.init_configuration.nodeRegistration.criSocket | default(omit) }}"
+          etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
       when: plan.restore.path | length > 0 and not node.control_plane
 
     - name: Create the directory for the record of the restore

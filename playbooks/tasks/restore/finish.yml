@@ -7,9 +7,10 @@
   when: plan.restore is none
 
 - name: Record the retired CAs on the control planes that have joined
-  quorum.kubeadm.restored_trust:
-    step: record
-    trust: "{{ hostvars[plan.primary].__restore_read.trust }}"
+  quorum.kubeadm._restore_node:
+    restored_trust:
+      step: record
+      trust: "{{ hostvars[plan.primary].__restore_read.trust }}"
   when: hostvars[plan.primary].__restore_read.trust.retired | default('') | length > 0
 
 - name: Check that every API server serves the snapshot's data
@@ -22,10 +23,11 @@
   register: __restore_verified
 
 - name: Reinstate admission rules and finalizers, and release the Lease
-  quorum.kubeadm.recovery_exemptions:
-    state: absent
-    run: "{{ plan.lease.run }}"
-    takes_over: "{{ plan.lease.takes_over }}"
+  quorum.kubeadm._admission_rules:
+    recovery_exemptions:
+      state: absent
+      run: "{{ plan.lease.run }}"
+      takes_over: "{{ plan.lease.takes_over }}"
   delegate_to: "{{ plan.primary }}"
   run_once: true
   # A check has nobody who could hold one.

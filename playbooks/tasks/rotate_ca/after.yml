@@ -20,7 +20,7 @@
   when: rotation.step == 'distrust'
   block:
     - name: Remove the old CAs from the cluster's ConfigMaps
-      quorum.kubeadm.rotation_stage:
+      quorum.kubeadm._rotation_stage:
         stage: distrust
         publish: true
       when: inventory_hostname == rotation.source

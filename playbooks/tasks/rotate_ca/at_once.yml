@@ -22,11 +22,12 @@
       when: inventory_hostname in plan.order.control_planes
 
     - name: Exempt the recovery from admission rules
-      quorum.kubeadm.recovery_exemptions:
+      quorum.kubeadm._admission_rules:
+        recovery_exemptions: {}
       when: rotation.step == 'revive' and inventory_hostname == rotation.source
 
     - name: Publish the new CAs in the cluster
-      quorum.kubeadm.rotation_stage:
+      quorum.kubeadm._rotation_stage:
         stage: distrust
         publish: true
       when: rotation.step == 'revive' and inventory_hostname == rotation.source
@@ -47,8 +48,9 @@
   ansible.builtin.import_tasks: dependents.yml
 
 - name: End the exemption from admission rules
-  quorum.kubeadm.recovery_exemptions:
-    state: absent
+  quorum.kubeadm._admission_rules:
+    recovery_exemptions:
+      state: absent
   when: rotation.step == 'revive' and inventory_hostname == rotation.source
 
 # Without the record, no later run could name them.

@@ -9,7 +9,7 @@
 
 # Aggregated API servers must know the new front proxy CA before it signs.
 - name: Publish both CAs in the cluster
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
     stage: trust
     publish: true
   when: rotation.step == 'issue' and inventory_hostname == rotation.source

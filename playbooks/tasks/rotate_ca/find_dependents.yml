@@ -1,6 +1,6 @@
 ---
 - name: Find the kubeconfig files that depend on the old CAs and keys
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
   when: inventory_hostname in plan.visits
   register: __rotation_host
 

@@ -12,7 +12,7 @@
   when: rotation.step != 'catch_up'
 
 - name: Store the rotation's record and the new signing keys
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
     record: "{{ rotation.missed[inventory_hostname] | default(__rotation_keys.record) }}"
     pairs: "{{ __rotation_keys.pairs | default({}) | dict2items | selectattr('key', 'in', __signs) | items2dict }}"
   vars:

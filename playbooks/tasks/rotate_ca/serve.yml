@@ -1,7 +1,7 @@
 ---
 # One host does it for all, so that a failure keeps the change from the others.
 - name: Replace the serving certificates of the control planes, one at a time
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
     stage: serve
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ plan.nodes[item].init_configuration }}"
@@ -13,7 +13,7 @@
   when: inventory_hostname == rotation.source
 
 - name: Replace the serving certificates of the other hosts
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
     stage: serve
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration | default({}) }}"

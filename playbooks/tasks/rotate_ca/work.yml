@@ -10,7 +10,7 @@
   register: __visit_issued
 
 - name: Write the CAs and certificates, and restart the components that use them
-  quorum.kubeadm.rotation_stage:
+  quorum.kubeadm._rotation_stage:
     stage: "{{ rotation_stage }}"
     cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
     init_configuration: "{{ node.init_configuration }}"

@@ -1,6 +1,6 @@
 ---
 - name: Erase the old values from etcd's files
-  quorum.kubeadm.etcd_old_values:
+  quorum.kubeadm._etcd_old_values:
     state: erased
     layout: "{{ plan.encryption.described }}"
     prefix: "{{ hostvars[plan.primary].__stored.prefix }}"

@@ -2,9 +2,10 @@
 - name: Encrypt all objects with the new key
   block:
     - name: Rewrite all encrypted objects
-      quorum.kubeadm.object_rewrite:
-        resources: "{{ plan.encryption.resources }}"
-        retired: "{{ plan.encryption.retired }}"
+      quorum.kubeadm._encryption_rollout:
+        object_rewrite:
+          resources: "{{ plan.encryption.resources }}"
+          retired: "{{ plan.encryption.retired }}"
       register: __visit_rewritten
 
     - name: Check in etcd that no object needs the old key
@@ -14,7 +15,7 @@
       register: __visit_stored
 
     - name: Note the moment from which etcd gets no old value
-      quorum.kubeadm.etcd_old_values:
+      quorum.kubeadm._etcd_old_values:
         state: noted
       delegate_to: "{{ plan.encryption.members | first | default(inventory_hostname) }}"
       when: not query('quorum.kubeadm.lost_connections') and plan.encryption.members | length > 0

@@ -15,20 +15,23 @@
           register: __visit_lease
 
         - name: Record the API server's answers
-          quorum.kubeadm.api_server_answers:
+          quorum.kubeadm._visit:
+            api_server_answers: {}
           register: __visit_recorded
 
         - name: Write the encryption configuration
           ansible.builtin.include_tasks: ../nodes/encryption.yml
 
         - name: Wait until the API server has loaded the encryption configuration
-          quorum.kubeadm.encryption_in_force:
-            layout: "{{ layout }}"
+          quorum.kubeadm._encryption_rollout:
+            encryption_in_force:
+              layout: "{{ layout }}"
           register: __visit_used
 
         - name: Compare the API server's answers
-          quorum.kubeadm.api_server_answers:
-            state: compared
+          quorum.kubeadm._visit:
+            api_server_answers:
+              state: compared
           register: __visit_compared
 
     - name: Fail after a lost connection

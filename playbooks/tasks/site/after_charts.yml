@@ -5,11 +5,12 @@
     __site_after_charts: true
 
 - name: Wait for CoreDNS
-  quorum.kubeadm.wait_for_addons:
-    nodes: "{{ plan.awaited }}"
-    new_nodes: true
-    needs_dns: true
-    timeout: "{{ plan.inputs.pod_network_timeout }}"
+  quorum.kubeadm._addons:
+    wait_for_addons:
+      nodes: "{{ plan.awaited }}"
+      new_nodes: true
+      needs_dns: true
+      timeout: "{{ plan.inputs.pod_network_timeout }}"
   when: __site_addons.dns_unscheduled | default(false)
   delegate_to: "{{ plan.primary }}"
   run_once: true

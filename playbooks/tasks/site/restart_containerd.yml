@@ -8,8 +8,9 @@
     __unjudged: "{{ found.node.containerd.configuration.on_trial | default(false) }}"
   block:
     - name: Keep containerd's configuration
-      quorum.kubeadm.containerd_trial:
-        state: kept
+      quorum.kubeadm._trial:
+        containerd_trial:
+          state: kept
 
     - name: Test the node before the change
       ansible.builtin.import_tasks: ../nodes/pod_before.yml
@@ -32,12 +33,14 @@
         quiet: true
 
     - name: Check that containerd stays up
-      quorum.kubeadm.containerd_trial:
-        state: passed
+      quorum.kubeadm._trial:
+        containerd_trial:
+          state: passed
   rescue:
     - name: Restore containerd's configuration
-      quorum.kubeadm.containerd_trial:
-        state: restored
+      quorum.kubeadm._trial:
+        containerd_trial:
+          state: restored
 
     - name: Stop after the failure
       ansible.builtin.fail:

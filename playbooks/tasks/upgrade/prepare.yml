@@ -46,9 +46,10 @@
 
 # kubeadm writes the files of every node from these ConfigMaps. Once, before the first upgrade of a node changes the version in them.
 - name: Add missing settings to kubeadm's ConfigMaps
-  quorum.kubeadm.kubeadm_config_maps:
-    cluster: "{{ preserved.documents.cluster | default(omit) }}"
-    kubelet: "{{ preserved.documents.kubelet | default(omit) }}"
+  quorum.kubeadm._config_maps:
+    kubeadm_config_maps:
+      cluster: "{{ preserved.documents.cluster | default(omit) }}"
+      kubelet: "{{ preserved.documents.kubelet | default(omit) }}"
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
   when: inventory_hostname in walk.visits.nodes[:1] and preserved.documents | length > 0
   register: __visit_stored

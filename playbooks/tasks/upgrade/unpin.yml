@@ -1,7 +1,8 @@
 ---
 # A pin that stays costs only disk space until the next upgrade, so nothing here fails this one.
 - name: Read which images are in use
-  quorum.kubeadm.used_images_info:
+  quorum.kubeadm._addons:
+    used_images_info: {}
   become: true
   delegate_to: "{{ plan.primary }}"
   run_once: true

@@ -51,10 +51,11 @@
   ansible.builtin.import_tasks: ../drift/files.yml
 
 - name: Check the encryption configuration of each API server
-  quorum.kubeadm.encryption_in_force:
-    layout: "{{ plan.encryption.described }}"
-    timeout: 0
-    required: false
+  quorum.kubeadm._encryption_rollout:
+    encryption_in_force:
+      layout: "{{ plan.encryption.described }}"
+      timeout: 0
+      required: false
   when: answers and plan.encryption.described | length > 0 and found.node.state == 'control_plane'
   register: encryption
 
@@ -74,7 +75,8 @@
   ignore_unreachable: true
 
 - name: Read the state of APIs and webhooks
-  quorum.kubeadm.api_extension_info:
+  quorum.kubeadm._admission_rules:
+    api_extension_info: {}
   when: living.cluster.reachable | default(false)
   delegate_to: "{{ plan.primary }}"
   run_once: true

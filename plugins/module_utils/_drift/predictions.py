@@ -113,7 +113,7 @@ PREDICTIONS = {
     "bundle_files": Prediction(_bundle_files, {"path": "", "files": [], "texts": [], "mode": "0755", "run_units": [], "boot_units": []}),
     "bundle_images": Prediction(_bundle_images, {name: option.get("default") for name, option in bundle_images.OPTIONS.items()}),
     "apt_source": Prediction(_apt_source, {"name": "", "uri": "", "suite": "", "components": [], "key_url": "", "packages": []}, {"known": True}),
-    "apt_packages": Prediction(_apt_packages, {"packages": [], "hold": False}),
+    "_apt_packages": Prediction(_apt_packages, {"packages": [], "hold": False}),
     "node_settings": Prediction(
         _node_settings, {"hosts": [], "kernel_modules": [], "sysctls": {}, "minimum_sysctls": {}, "swap": "keep", "unmanaged_interfaces": []}
     ),

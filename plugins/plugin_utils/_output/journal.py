@@ -21,7 +21,7 @@ SHORTEST_QUOTE = 12
 BOOKKEEPING = ("add_host", "assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact", "validate_argument_spec")
 # Their warnings are about the cluster, whichever control plane has asked it.
 OF_THE_CLUSTER = tuple(
-    f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "dns_and_api", "dns_spread", "drill_access", "recovery_exemptions")
+    f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "_addons", "_admission_rules", "_dns_and_api", "_drill_access")
 )
 
 

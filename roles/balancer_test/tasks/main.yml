@@ -25,14 +25,15 @@
       changed_when: false
 
     - name: Connect until every backend has answered
-      quorum.kubeadm.balancer_probe:
-        name: "{{ balancer_test_name }}"
-        addresses: "{{ balancer_test_addresses }}"
-        port: "{{ balancer_test_port }}"
-        backends: "{{ balancer_test_backends }}"
-        host: "{{ balancer_test_host }}"
-        ca_certificate: "{{ '' if balancer_test_listen else balancer_test_ca_certificate }}"
-        wait: "{{ balancer_test_wait }}"
+      quorum.kubeadm._network_probe:
+        balancer_probe:
+          name: "{{ balancer_test_name }}"
+          addresses: "{{ balancer_test_addresses }}"
+          port: "{{ balancer_test_port }}"
+          backends: "{{ balancer_test_backends }}"
+          host: "{{ balancer_test_host }}"
+          ca_certificate: "{{ '' if balancer_test_listen else balancer_test_ca_certificate }}"
+          wait: "{{ balancer_test_wait }}"
       when: __balancer_test_connects
       register: __balancer_test_probed
 

@@ -23,17 +23,18 @@
       changed_when: false
 
     - name: Notice | Wait until the load balancer has left it
-      quorum.kubeadm.balancer_watch:
-        state: left
-        name: "{{ __target.name }}"
-        address: "{{ __target.address }}"
-        backend_port: "{{ balancer_test_backend_port }}"
-        own_address: "{{ balancer_test_backends | selectattr('name', 'eq', __watchers[0][1].host) | map(attribute='address') | join }}"
-        host: "{{ balancer_test_name }}"
-        addresses: "{{ __watchers[0][1].addresses }}"
-        port: "{{ balancer_test_port }}"
-        since: "{{ __balancer_test_failing.since }}"
-        wait: "{{ balancer_test_wait }}"
+      quorum.kubeadm._visit:
+        balancer_watch:
+          state: left
+          name: "{{ __target.name }}"
+          address: "{{ __target.address }}"
+          backend_port: "{{ balancer_test_backend_port }}"
+          own_address: "{{ balancer_test_backends | selectattr('name', 'eq', __watchers[0][1].host) | map(attribute='address') | join }}"
+          host: "{{ balancer_test_name }}"
+          addresses: "{{ __watchers[0][1].addresses }}"
+          port: "{{ balancer_test_port }}"
+          since: "{{ __balancer_test_failing.since }}"
+          wait: "{{ balancer_test_wait }}"
       delegate_to: "{{ __watchers | map('first') | first | default(inventory_hostname) }}"
       when: __balancer_test_failing.checked | default(false)
       register: __balancer_test_noticed

@@ -1,9 +1,10 @@
 ---
 # Calico has no way back, so the default must not replace a later release.
 - name: Read the cluster's release of Calico
-  quorum.kubeadm.calico_info:
-    kubeconfig: "{{ calico_kubeconfig }}"
-    timeout: "{{ calico_timeout }}"
+  quorum.kubeadm._addons:
+    calico_info:
+      kubeconfig: "{{ calico_kubeconfig }}"
+      timeout: "{{ calico_timeout }}"
   register: __calico_image
   when: calico_version | length == 0 and calico_manifest | length == 0
 

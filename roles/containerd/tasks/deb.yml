@@ -19,7 +19,7 @@
     - __containerd_package is truthy
   block:
     - name: Deb | Install containerd
-      quorum.kubeadm.apt_packages:
+      quorum.kubeadm._apt_packages:
         packages: ["{{ __containerd_deb }}"]
         or_newest: "{{ __containerd_preferred | length > 0 }}"
         download_only: "{{ __containerd_downloads }}"
@@ -28,7 +28,7 @@
 
     # Apart from the installation, whose change restarts containerd.
     - name: Deb | Hold containerd
-      quorum.kubeadm.apt_packages:
+      quorum.kubeadm._apt_packages:
         packages: ["{{ __containerd_package }}"]
         hold: true
       when: not __containerd_downloads

@@ -22,7 +22,7 @@
   when: containerd_source == 'repository'
 
 - name: Rpm | Wait for other package managers
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     wait: true
     installs_from: "{{ 'containerd' if containerd_source == 'repository' else omit }}"
     key_urls: {containerd: "{{ __containerd_key_url if containerd_source == 'repository' else '' }}"}
@@ -45,7 +45,7 @@
   when: __containerd_listed.results is defined and not __containerd_is_listed
 
 - name: Rpm | Wait for package managers that have started meanwhile
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     wait: true
   when: __containerd_listed.results is defined
   register: __containerd_waited_again

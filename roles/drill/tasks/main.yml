@@ -34,7 +34,8 @@
     drill_repeat: 1
 
 - name: Read the failure detection timings
-  quorum.kubeadm.drill_timings:
+  quorum.kubeadm._drill_info:
+    drill_timings: {}
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ drill_proxies.keys() | list | union(__drill_control_planes) }}"
@@ -44,7 +45,7 @@
   when: not ansible_check_mode
   block:
     - name: Create credentials for the probes
-      quorum.kubeadm.drill_access:
+      quorum.kubeadm._drill_access:
         fallback: true
         existing_namespace: "{{ drill_namespace }}"
         labels: "{{ drill_labels }}"
@@ -78,10 +79,9 @@
         file: round.yml
         apply:
           module_defaults:
-            quorum.kubeadm.drill_probe: &objects
+            quorum.kubeadm.drill_probe:
               namespace: "{{ __drill_access.namespace }}"
               labels: "{{ drill_labels }}"
-            quorum.kubeadm.drill_load: *objects
       loop: "{{ __drill_rounds }}"
       loop_control:
         loop_var: __drill_round
@@ -99,16 +99,17 @@
     - name: Clean up, and report even if that fails
       block:
         - name: Delete the drill's pods
-          quorum.kubeadm.drill_pods:
-            state: absent
-            namespace: "{{ __drill_access.namespace }}"
-            timeout: 60
+          quorum.kubeadm._drill_cluster:
+            drill_pods:
+              state: absent
+              namespace: "{{ __drill_access.namespace }}"
+              timeout: 60
           delegate_to: "{{ __drill_control_planes | first }}"
           become: true
           when: __drill_placed is defined
 
         - name: Revoke the probes' credentials
-          quorum.kubeadm.drill_access:
+          quorum.kubeadm._drill_access:
             state: absent
             existing_namespace: "{{ drill_namespace }}"
             # The namespace also holds the 1,500 ConfigMaps of the overload faults, which Kubernetes deletes one by one.

@@ -4,8 +4,9 @@
   become: true
   block:
     - name: Pods | Pause the other controller managers and schedulers
-      quorum.kubeadm.drill_leaders:
-        state: paused
+      quorum.kubeadm._drill_cluster:
+        drill_leaders:
+          state: paused
       delegate_to: "{{ item }}"
       loop: "{{ __drill_scene.pods.followers }}"
       register: __drill_paused
@@ -18,20 +19,22 @@
       when: __drill_health.etcd_leader not in ['', __drill_scene.pods.other]
 
     - name: Pods | Resume them when the target leads
-      quorum.kubeadm.drill_leaders:
-        state: resumed
-        away_from: "{{ __drill_paused.results | map(attribute='hostname') }}"
-        timeout: "{{ drill_recovery }}"
+      quorum.kubeadm._drill_cluster:
+        drill_leaders:
+          state: resumed
+          away_from: "{{ __drill_paused.results | map(attribute='hostname') }}"
+          timeout: "{{ drill_recovery }}"
       delegate_to: "{{ item }}"
       loop: "{{ __drill_scene.pods.followers }}"
 
 - name: Pods | Place the drill's pods
-  quorum.kubeadm.drill_pods:
-    view: "{{ __drill_scene.pods }}"
-    namespace: "{{ __drill_access.namespace }}"
-    existing_namespace: "{{ drill_namespace }}"
-    labels: "{{ drill_labels }}"
-    timeout: "{{ drill_recovery if __drill_scene.pods.required else 60 }}"
+  quorum.kubeadm._drill_cluster:
+    drill_pods:
+      view: "{{ __drill_scene.pods }}"
+      namespace: "{{ __drill_access.namespace }}"
+      existing_namespace: "{{ drill_namespace }}"
+      labels: "{{ drill_labels }}"
+      timeout: "{{ drill_recovery if __drill_scene.pods.required else 60 }}"
   delegate_to: "{{ __drill_control_planes | first }}"
   become: true
   register: __drill_placed

@@ -9,8 +9,9 @@
 - name: Round | Inject the fault, revert it and measure
   block:
     - name: Round | Start measuring keepalived's stalls
-      quorum.kubeadm.drill_stalls:
-        seconds: "{{ __drill_longest_round }}"
+      quorum.kubeadm._drill_host:
+        drill_stalls:
+          seconds: "{{ __drill_longest_round }}"
       delegate_to: "{{ __drill_scene.active_router }}"
       become: true
       when: __drill_scene.address_stays
@@ -33,13 +34,14 @@
       loop: "{{ __drill_scene.probes }}"
 
     - name: Round | Start measuring from a pod
-      quorum.kubeadm.drill_pod_probe:
-        client: "{{ __drill_placed.client }}"
-        ca_certificate: "{{ drill_ca_certificate }}"
-        token: "{{ __drill_access.token }}"
-        namespace: "{{ __drill_access.namespace }}"
-        object: "{{ __drill_scene.pods.host | lower | regex_replace('[_:]+', '-') }}"
-        seconds: "{{ __drill_longest_round }}"
+      quorum.kubeadm._drill_host:
+        drill_pod_probe:
+          client: "{{ __drill_placed.client }}"
+          ca_certificate: "{{ drill_ca_certificate }}"
+          token: "{{ __drill_access.token }}"
+          namespace: "{{ __drill_access.namespace }}"
+          object: "{{ __drill_scene.pods.host | lower | regex_replace('[_:]+', '-') }}"
+          seconds: "{{ __drill_longest_round }}"
       delegate_to: "{{ __drill_scene.pods.host | default(inventory_hostname) }}"
       become: true
       when: __drill_scene.pods | length > 0 and __drill_placed.client is defined
@@ -47,31 +49,35 @@
       failed_when: __drill_scene.pods.required and __drill_pod_started is not changed
 
     - name: Round | Start the load
-      quorum.kubeadm.drill_load:
-        address: "{{ drill_endpoint_address }}"
-        port: "{{ drill_endpoint_port }}"
-        server_name: "{{ drill_endpoint_name }}"
-        ca_certificate: "{{ drill_ca_certificate }}"
-        token: "{{ __drill_access.token }}"
-        api_servers: "{{ dict(__drill_control_planes | zip(__drill_control_planes | map('extract', drill_nodes, 'address'))) }}"
-        lists: "{{ __drill_scene.load.lists }}"
-        direct_lists: "{{ __drill_scene.load.direct_lists }}"
-        seconds: "{{ drill_lead + __drill_hold + 60 }}"
+      quorum.kubeadm._drill_host:
+        drill_load:
+          address: "{{ drill_endpoint_address }}"
+          port: "{{ drill_endpoint_port }}"
+          server_name: "{{ drill_endpoint_name }}"
+          ca_certificate: "{{ drill_ca_certificate }}"
+          token: "{{ __drill_access.token }}"
+          namespace: "{{ __drill_access.namespace }}"
+          labels: "{{ drill_labels }}"
+          api_servers: "{{ dict(__drill_control_planes | zip(__drill_control_planes | map('extract', drill_nodes, 'address'))) }}"
+          lists: "{{ __drill_scene.load.lists }}"
+          direct_lists: "{{ __drill_scene.load.direct_lists }}"
+          seconds: "{{ drill_lead + __drill_hold + 60 }}"
       delegate_to: "{{ __drill_scene.probes | first }}"
       become: true
       when: __drill_scene.load | length > 0
 
     - name: Round | Inject the fault
-      quorum.kubeadm.drill_fault:
-        fault: "{{ drill_fault }}"
-        interface: "{{ drill_proxies[__drill_scene.target].interface | default(drill_nodes[__drill_scene.target].interface) | default(omit) }}"
-        break_command: "{{ __drill_scene.break_command }}"
-        mend_command: "{{ __drill_scene.mend_command }}"
-        lead: "{{ __drill_lead }}"
-        hold: "{{ __drill_longest_hold }}"
-        quiet: "{{ drill_quiet }}"
-        returns_first: "{{ __drill_returns or __drill_lasts }}"
-        directory: "{{ __drill_where_directory }}"
+      quorum.kubeadm._drill_host:
+        drill_fault:
+          fault: "{{ drill_fault }}"
+          interface: "{{ drill_proxies[__drill_scene.target].interface | default(drill_nodes[__drill_scene.target].interface) | default(omit) }}"
+          break_command: "{{ __drill_scene.break_command }}"
+          mend_command: "{{ __drill_scene.mend_command }}"
+          lead: "{{ __drill_lead }}"
+          hold: "{{ __drill_longest_hold }}"
+          quiet: "{{ drill_quiet }}"
+          returns_first: "{{ __drill_returns or __drill_lasts }}"
+          directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
@@ -92,13 +98,14 @@
       when: __drill_scene.loses_host
 
     - name: Round | Wait until the fault is reverted
-      quorum.kubeadm.drill_fault:
-        state: ended
-        early: "{{ __drill_lasts }}"
-        lead: "{{ drill_lead }}"
-        hold: "{{ __drill_hold }}"
-        quiet: "{{ drill_quiet }}"
-        directory: "{{ __drill_where_directory }}"
+      quorum.kubeadm._drill_host:
+        drill_fault:
+          state: ended
+          early: "{{ __drill_lasts }}"
+          lead: "{{ drill_lead }}"
+          hold: "{{ __drill_hold }}"
+          quiet: "{{ drill_quiet }}"
+          directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
@@ -113,9 +120,10 @@
         __drill_problem: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg }}"
   always:
     - name: Round | Revert the fault if it is still active
-      quorum.kubeadm.drill_fault:
-        state: absent
-        directory: "{{ __drill_where_directory }}"
+      quorum.kubeadm._drill_host:
+        drill_fault:
+          state: absent
+          directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
@@ -123,8 +131,9 @@
       register: __drill_mended
 
     - name: Round | Stop the load
-      quorum.kubeadm.drill_load:
-        state: absent
+      quorum.kubeadm._drill_host:
+        drill_load:
+          state: absent
       delegate_to: "{{ __drill_scene.probes | first }}"
       become: true
       when: __drill_scene.load | length > 0
@@ -144,8 +153,9 @@
       register: __drill_measured
 
     - name: Round | Stop measuring keepalived's stalls
-      quorum.kubeadm.drill_stalls:
-        state: absent
+      quorum.kubeadm._drill_host:
+        drill_stalls:
+          state: absent
       delegate_to: "{{ __drill_scene.active_router }}"
       become: true
       when: __drill_scene.address_stays

@@ -1,9 +1,10 @@
 ---
 - name: Health | Wait until the nodes and etcd are healthy
-  quorum.kubeadm.drill_health:
-    nodes: "{{ drill_nodes.values() | map(attribute='name') }}"
-    voters: "{{ __drill_control_planes | length }}"
-    timeout: "{{ drill_recovery }}"
+  quorum.kubeadm._drill_info:
+    drill_health:
+      nodes: "{{ drill_nodes.values() | map(attribute='name') }}"
+      voters: "{{ __drill_control_planes | length }}"
+      timeout: "{{ drill_recovery }}"
   delegate_to: "{{ __drill_control_planes | first }}"
   become: true
   register: __drill_health

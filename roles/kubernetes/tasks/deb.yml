@@ -10,7 +10,7 @@
   register: __kubernetes_repository
 
 - name: Deb | Install and hold the Kubernetes packages
-  quorum.kubeadm.apt_packages:
+  quorum.kubeadm._apt_packages:
     packages: "{{ __kubernetes_packages }}"
     hold: true
   when:
@@ -21,7 +21,7 @@
   register: __kubernetes_installed
 
 - name: Deb | Download the packages that are installed after the drain
-  quorum.kubeadm.apt_packages:
+  quorum.kubeadm._apt_packages:
     packages: ["kubelet={{ kubernetes_version }}-*", "kubectl={{ kubernetes_version }}-*"]
     download_only: true
   when: __kubernetes_outdated and not __kubernetes_with_kubelet

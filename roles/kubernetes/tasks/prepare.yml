@@ -15,7 +15,7 @@
   when: kubernetes_source == 'bundle' and not kubernetes_existing and __kubernetes_outdated
 
 - name: Download cri-tools, which is installed after the drain
-  quorum.kubeadm.apt_packages:
+  quorum.kubeadm._apt_packages:
     packages: [cri-tools]
     state: latest
     optional: true

@@ -18,7 +18,7 @@
   register: __kubernetes_repository
 
 - name: Rpm | Wait for other package managers, and check the repository's key
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     wait: true
     installs_from: kubernetes
     key_urls: {kubernetes: "{{ __kubernetes_rpm_key_url }}"}

@@ -4,7 +4,7 @@
   when: inventory_hostname in measured_clients and not ansible_check_mode
   block:
     - name: Create credentials for the probe
-      quorum.kubeadm.drill_access:
+      quorum.kubeadm._drill_access:
         namespace: "{{ __measured_namespace }}"
         fallback: true
         existing_namespace: "{{ measured_namespace }}"

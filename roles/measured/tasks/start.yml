@@ -3,7 +3,7 @@
   when: not ansible_check_mode
   block:
     - name: Create credentials for the probes
-      quorum.kubeadm.drill_access:
+      quorum.kubeadm._drill_access:
         namespace: "{{ __measured_namespace }}"
         fallback: true
         existing_namespace: "{{ measured_namespace }}"

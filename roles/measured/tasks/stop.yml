@@ -26,7 +26,7 @@
         msg: "Availability was measured in part or not at all: \"{{ ansible_failed_task.name | default('Stop the probes') }}\" failed for the reason above"
   always:
     - name: Revoke the probes' credentials
-      quorum.kubeadm.drill_access:
+      quorum.kubeadm._drill_access:
         state: absent
         namespace: "{{ __measured_namespace }}"
         existing_namespace: "{{ measured_namespace }}"

@@ -20,10 +20,11 @@
   when: not query('quorum.kubeadm.lost_connections', '__node_maintenance_enter_')
   block:
     - name: Enter | Check that the cluster tolerates the loss of the node
-      quorum.kubeadm.maintenance_gate:
-        node: "{{ node_maintenance_node }}"
-        absent: "{{ node_maintenance_absent }}"
-        timeout: "{{ node_maintenance_timeout }}"
+      quorum.kubeadm._visit:
+        maintenance_gate:
+          node: "{{ node_maintenance_node }}"
+          absent: "{{ node_maintenance_absent }}"
+          timeout: "{{ node_maintenance_timeout }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       register: __node_maintenance_enter_gate
@@ -53,9 +54,10 @@
       register: __node_maintenance_enter_drained
 
     - name: Enter | Move the virtual IP to another host
-      quorum.kubeadm.address_handover:
-        address: "{{ node_maintenance_address }}"
-        state: away
+      quorum.kubeadm._proxy_traffic:
+        address_handover:
+          address: "{{ node_maintenance_address }}"
+          state: away
       become: true
       register: __node_maintenance_enter_handed_over
       when: node_maintenance_address | length > 0
@@ -78,7 +80,8 @@
 
     # Here it costs no time, since watches keep their connections until the deadline.
     - name: Enter | Record the API server's answers
-      quorum.kubeadm.api_server_answers:
+      quorum.kubeadm._visit:
+        api_server_answers: {}
       become: true
       when: node_maintenance_control_plane and node_maintenance_compare_answers
       register: __node_maintenance_enter_recorded
@@ -104,42 +107,46 @@
       register: __node_maintenance_enter_closed
 
     - name: Enter | Fail the load balancer's health check
-      quorum.kubeadm.balancer_mark:
-        address: "{{ node_maintenance_api_balancer.address }}"
+      quorum.kubeadm._visit:
+        balancer_mark:
+          address: "{{ node_maintenance_api_balancer.address }}"
       become: true
       register: __node_maintenance_enter_reported
       when: node_maintenance_api_balancer | length > 0
 
     - name: Enter | Wait until the load balancer has left the API server
-      quorum.kubeadm.balancer_watch:
-        state: left
-        name: "{{ node_maintenance_node }}"
-        address: "{{ node_maintenance_api_balancer.address }}"
-        own_address: "{{ node_maintenance_api_balancer.watcher_address | default(omit) }}"
-        host: "{{ node_maintenance_api_balancer.host }}"
-        addresses: "{{ node_maintenance_api_balancer.addresses | default(omit) }}"
-        port: "{{ node_maintenance_api_balancer.port | default(omit) }}"
-        since: "{{ __node_maintenance_enter_reported.since }}"
-        wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
-        observed: "{{ node_maintenance_api_balancer.observed | default(omit) }}"
+      quorum.kubeadm._visit:
+        balancer_watch:
+          state: left
+          name: "{{ node_maintenance_node }}"
+          address: "{{ node_maintenance_api_balancer.address }}"
+          own_address: "{{ node_maintenance_api_balancer.watcher_address | default(omit) }}"
+          host: "{{ node_maintenance_api_balancer.host }}"
+          addresses: "{{ node_maintenance_api_balancer.addresses | default(omit) }}"
+          port: "{{ node_maintenance_api_balancer.port | default(omit) }}"
+          since: "{{ __node_maintenance_enter_reported.since }}"
+          wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
+          observed: "{{ node_maintenance_api_balancer.observed | default(omit) }}"
       delegate_to: "{{ node_maintenance_api_balancer.watcher | default(node_maintenance_serving) }}"
       register: __node_maintenance_enter_balanced
       when: node_maintenance_api_balancer | length > 0
 
     - name: Enter | Close the connections that the load balancer has left open
-      quorum.kubeadm.balancer_mark:
-        address: "{{ node_maintenance_api_balancer.address }}"
-        close: true
+      quorum.kubeadm._visit:
+        balancer_mark:
+          address: "{{ node_maintenance_api_balancer.address }}"
+          close: true
       become: true
       register: __node_maintenance_enter_reset
       when: node_maintenance_api_balancer | length > 0
 
     # Pods may have taken minutes to leave. Should another control plane have gone meanwhile, etcd would lose its quorum with this one.
     - name: Enter | Check again that the cluster tolerates the loss of the node
-      quorum.kubeadm.maintenance_gate:
-        node: "{{ node_maintenance_node }}"
-        absent: "{{ node_maintenance_absent }}"
-        timeout: "{{ node_maintenance_timeout }}"
+      quorum.kubeadm._visit:
+        maintenance_gate:
+          node: "{{ node_maintenance_node }}"
+          absent: "{{ node_maintenance_absent }}"
+          timeout: "{{ node_maintenance_timeout }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       when: node_maintenance_control_plane

@@ -11,10 +11,11 @@
 
 # Only the proxy with the virtual IP has connections to wait for.
 - name: Enter | Drain the node's forwarded ports
-  quorum.kubeadm.forwarded_node:
-    name: "{{ node_maintenance_node }}"
-    state: drained
-    patience: "{{ node_maintenance_forwarded_patience }}"
+  quorum.kubeadm._proxy_traffic:
+    forwarded_node:
+      name: "{{ node_maintenance_node }}"
+      state: drained
+      patience: "{{ node_maintenance_forwarded_patience }}"
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ node_maintenance_forwarders }}"

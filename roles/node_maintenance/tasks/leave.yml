@@ -5,11 +5,12 @@
     timeout: "{{ node_maintenance_timeout }}"
 
 - name: Leave | Wait until the node is ready
-  quorum.kubeadm.node_serving:
-    node: "{{ node_maintenance_node }}"
-    control_plane: "{{ node_maintenance_control_plane }}"
-    version: "{{ node_maintenance_version }}"
-    timeout: "{{ node_maintenance_timeout }}"
+  quorum.kubeadm._visit:
+    node_serving:
+      node: "{{ node_maintenance_node }}"
+      control_plane: "{{ node_maintenance_control_plane }}"
+      version: "{{ node_maintenance_version }}"
+      timeout: "{{ node_maintenance_timeout }}"
   become: true
   register: __node_maintenance_leave_serves
 
@@ -26,23 +27,25 @@
 
 # node_serving has cleared the mark. The Node stays marked meanwhile, so that the run after a killed one waits for this too.
 - name: Leave | Wait until the load balancer uses the API server
-  quorum.kubeadm.balancer_watch:
-    state: used
-    name: "{{ node_maintenance_node }}"
-    address: "{{ node_maintenance_api_balancer.address }}"
-    own_address: "{{ node_maintenance_api_balancer.watcher_address | default(omit) }}"
-    host: "{{ node_maintenance_api_balancer.host }}"
-    addresses: "{{ node_maintenance_api_balancer.addresses | default(omit) }}"
-    port: "{{ node_maintenance_api_balancer.port | default(omit) }}"
-    wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
+  quorum.kubeadm._visit:
+    balancer_watch:
+      state: used
+      name: "{{ node_maintenance_node }}"
+      address: "{{ node_maintenance_api_balancer.address }}"
+      own_address: "{{ node_maintenance_api_balancer.watcher_address | default(omit) }}"
+      host: "{{ node_maintenance_api_balancer.host }}"
+      addresses: "{{ node_maintenance_api_balancer.addresses | default(omit) }}"
+      port: "{{ node_maintenance_api_balancer.port | default(omit) }}"
+      wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
   delegate_to: "{{ node_maintenance_api_balancer.watcher | default(node_maintenance_serving) }}"
   register: __node_maintenance_leave_balanced
   when: node_maintenance_api_balancer | length > 0 and __node_maintenance_leave_serves is not unreachable
 
 - name: Leave | Allow the node to hold the virtual IP
-  quorum.kubeadm.address_handover:
-    address: "{{ node_maintenance_address }}"
-    state: present
+  quorum.kubeadm._proxy_traffic:
+    address_handover:
+      address: "{{ node_maintenance_address }}"
+      state: present
   become: true
   register: __node_maintenance_leave_handed_over
   when: node_maintenance_address | length > 0

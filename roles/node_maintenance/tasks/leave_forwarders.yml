@@ -4,11 +4,12 @@
     __node_maintenance_deadline: "{{ now().timestamp() + node_maintenance_timeout | float }}"
 
 - name: Leave | Enable the node's forwarded ports, and wait until they are served
-  quorum.kubeadm.forwarded_node:
-    name: "{{ node_maintenance_node }}"
-    state: ready
-    served: "{{ (__node_maintenance_enter_forwarded.results | default([]) | selectattr('item', 'eq', item) | list + [{}])[0].serving | default({}) }}"
-    patience: "{{ [0, __node_maintenance_deadline | float - now().timestamp()] | max }}"
+  quorum.kubeadm._proxy_traffic:
+    forwarded_node:
+      name: "{{ node_maintenance_node }}"
+      state: ready
+      served: "{{ (__node_maintenance_enter_forwarded.results | default([]) | selectattr('item', 'eq', item) | list + [{}])[0].serving | default({}) }}"
+      patience: "{{ [0, __node_maintenance_deadline | float - now().timestamp()] | max }}"
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ node_maintenance_forwarders }}"

@@ -12,14 +12,14 @@
   register: __node_reset_stopped
 
 - name: Packages | Remove deb packages
-  quorum.kubeadm.apt_packages:
+  quorum.kubeadm._apt_packages:
     packages: "{{ __node_reset_packages + node_reset_done.proxies }}"
     state: absent
   when: __node_reset_found.node.system.packages == 'deb'
   register: __node_reset_deb
 
 - name: Packages | Wait for other package managers
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     wait: true
   when: __node_reset_found.node.system.packages == 'rpm'
   register: __node_reset_waited

@@ -1,7 +1,8 @@
 ---
 - name: Remove the forwarder
-  quorum.kubeadm.old_proxy:
-    name: quorum-forwarder
+  quorum.kubeadm._endpoint_change:
+    old_proxy:
+      name: quorum-forwarder
   when: port_forwarder_ports | length == 0
 
 - name: Configure the forwarder

@@ -7,7 +7,7 @@
   when: reboot_facts | length == 0
 
 - name: Updates | Update with APT
-  quorum.kubeadm.apt_packages:
+  quorum.kubeadm._apt_packages:
     state: updated
     download_only: "{{ __reboot_downloads }}"
     fetch_lists: "{{ __reboot_downloads or not reboot_updates_downloaded }}"
@@ -17,7 +17,7 @@
   register: __reboot_deb
 
 - name: Updates | Wait for other package managers
-  quorum.kubeadm.package_manager:
+  quorum.kubeadm._package_manager:
     wait: true
     patience: "{{ reboot_timeout }}"
   become: true

@@ -40,7 +40,7 @@ def containerd_restart_play():
 
 
 def rewrite_task():
-    return name_of(lambda task: "quorum.kubeadm.object_rewrite" in task, "playbooks/tasks/**/*.yml")
+    return name_of(lambda task: "object_rewrite" in task.get("quorum.kubeadm._encryption_rollout", {}), "playbooks/tasks/**/*.yml")
 
 
 def health_reporter_tasks():
@@ -56,11 +56,11 @@ def images_task():
 
 
 def dns_spread_task():
-    return name_of(lambda task: "quorum.kubeadm.dns_spread" in task)
+    return name_of(lambda task: "dns_spread" in task.get("quorum.kubeadm._addons", {}))
 
 
 def package_manager_task():
-    return name_of(lambda task: "quorum.kubeadm.package_manager" in task, "playbooks/tasks/nodes/package_manager.yml")
+    return name_of(lambda task: "quorum.kubeadm._package_manager" in task, "playbooks/tasks/nodes/package_manager.yml")
 
 
 def configure_task(role):

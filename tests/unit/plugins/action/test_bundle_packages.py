@@ -151,7 +151,7 @@ def test_a_damaged_package_is_found_in_check_mode(made, install, tmp_path):
 def test_what_the_bundle_lacks_is_left_to_the_repositories(made, version, advice):
     arguments = {"packages": ["age"], "bundle": made.bundle, "system": {**DEBIAN, "version_id": version}}
     said = run_action(host_packages, arguments, _execute_module=lambda module_name, **_more: {"failed": True, "msg": module_name})["msg"]
-    assert said.startswith("quorum.kubeadm.apt_packages") and advice in said
+    assert said.startswith("quorum.kubeadm._apt_packages") and advice in said
 
 
 def test_the_plan_tests_the_bundle_only_on_hosts_that_lack_a_package(made):

@@ -30,19 +30,19 @@ def install(arguments, **answers):
 
 def test_apt_costs_one_module():
     _done, calls = install({"packages": ["haproxy"], "package_format": "deb", "disable_excludes": "kubernetes"})
-    assert calls == {"apt_packages": [{"packages": ["haproxy"], "state": "present", "optional": False}]}
+    assert calls == {"_apt_packages": [{"packages": ["haproxy"], "state": "present", "optional": False}]}
 
 
 @pytest.mark.interfaces
 def test_dnf_runs_after_the_wait_on_a_host_that_is_asked_for_its_format():
     done, calls = install({"packages": ["haproxy"], "disable_excludes": "kubernetes"}, node_info={"node": {"system": {"packages": "rpm"}}})
-    assert done["changed"] and list(calls) == ["node_info", "package_manager", "setup", "dnf"] and calls["package_manager"] == [{"wait": True}]
+    assert done["changed"] and list(calls) == ["node_info", "_package_manager", "setup", "dnf"] and calls["_package_manager"] == [{"wait": True}]
     assert calls["dnf"] == [{"name": ["haproxy"], "state": "present", "lock_timeout": 600, "disable_excludes": "kubernetes"}]
 
 
 def test_dnf_does_not_run_while_the_lock_is_held():
-    done, calls = install({"packages": ["haproxy"], "package_format": "rpm"}, package_manager={"failed": True, "msg": "still running"})
-    assert done["failed"] and list(calls) == ["package_manager"]
+    done, calls = install({"packages": ["haproxy"], "package_format": "rpm"}, _package_manager={"failed": True, "msg": "still running"})
+    assert done["failed"] and list(calls) == ["_package_manager"]
 
 
 def test_only_a_package_that_no_repository_has_is_optional():

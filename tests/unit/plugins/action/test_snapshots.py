@@ -46,9 +46,9 @@ class Host:
         name = module_name.rpartition(".")[2]
         assert self.play.no_log is True
         self.calls.append((name, module_args))
-        if name == "shared_keys":
+        if name == "_shared_keys":
             return {"files": self.files}
-        if name != "file_part":
+        if name != "_file_part":
             return self.answer
         path = self.root / module_args["path"].lstrip("/")
         if "content" not in module_args:
@@ -89,7 +89,7 @@ def test_there_and_back(tmp_path: Path, printed: list[str]) -> None:
     restore = {"phase": "prepared", "archive": first["path"], "cluster_configuration": {}, "run": "me"}
     host.run(kubeadm_restore, restore)
     assert (tmp_path / "node/var/lib/quorum.kubeadm/restore/etcd.db").read_bytes() == SNAPSHOT
-    assert (host.calls[-3][0], host.calls[-3][1]["_size"], host.calls[-2][0]) == ("kubeadm_restore", len(SNAPSHOT), "file_part")
+    assert (host.calls[-3][0], host.calls[-3][1]["_size"], host.calls[-2][0]) == ("kubeadm_restore", len(SNAPSHOT), "_file_part")
     name, given = host.calls[-1]
     assert name == "kubeadm_restore" and given["_files"] == {"/etc/kubernetes/pki/ca.key": "the key"}
     # As the cluster was, whatever the inventory says by now.

@@ -274,7 +274,7 @@ def test_a_message_and_a_warning_of_the_plan_name_their_host_once(terminal):
     assert terminal.lines == ["[WARNING]: cp1: swap is on", "w3: drained"]
 
 
-@pytest.mark.parametrize("module", ["cluster_admission", "recovery_exemptions", "apply_manifests", "dns_spread", "drill_access"])
+@pytest.mark.parametrize("module", ["cluster_admission", "_admission_rules", "apply_manifests", "_addons", "_drill_access"])
 @pytest.mark.parametrize("once", [True, False])
 def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
     task = task_of(SimpleNamespace(name="Ask", action=f"quorum.kubeadm.{module}", resolved_action="quorum.kubeadm.host_module", run_once=once))

@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releas
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
-from ansible_collections.quorum.kubeadm.plugins.modules import manifest_edits_info
+from ansible_collections.quorum.kubeadm.plugins.modules import _manifest_edits_info as manifest_edits_info
 
 from ...machines import objects
 

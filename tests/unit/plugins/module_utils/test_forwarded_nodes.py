@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarded_nodes import RECOVERING, Forwarder
-from ansible_collections.quorum.kubeadm.plugins.modules import forwarded_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import forwarded_node
 
 from ...machines import FIXTURES
 
@@ -54,8 +54,8 @@ def test_a_node_that_served_has_to_serve_again():
 @pytest.mark.parametrize("state", ["drained", "ready"])
 def test_a_stopped_forwarder_does_not_stop_a_visit(state, tmp_path, monkeypatch):
     module = Mock(params={"name": "w1", "state": state}, **{"exit_json.side_effect": SystemExit, "fail_json.side_effect": AssertionError})
-    for name, value in {"AnsibleModule": lambda **_: module, "CONFIGURATION": tmp_path, "SOCKET": tmp_path / "admin.sock"}.items():
+    for name, value in {"CONFIGURATION": tmp_path, "SOCKET": tmp_path / "admin.sock"}.items():
         monkeypatch.setattr(forwarded_node, name, value)
     with pytest.raises(SystemExit):
-        forwarded_node.main()
+        forwarded_node.main(module)
     assert "does not run" in module.warn.call_args.args[0]

@@ -20,7 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import controllers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import NotAdmitted
-from ansible_collections.quorum.kubeadm.plugins.modules import config_files, containerd_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.steps import containerd_trial
+from ansible_collections.quorum.kubeadm.plugins.modules import config_files
 
 
 class Daemon:

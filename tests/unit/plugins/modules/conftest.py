@@ -80,10 +80,14 @@ def masked(printed: str, secrets: set[str]) -> dict[str, Any]:
 
 @pytest.fixture(name="run_module")
 def module_runner(capsys: pytest.CaptureFixture[str]) -> RunModule:
-    """Return what runs a module's main() with arguments and returns what it prints."""
+    """Return what runs a module's main() with arguments and returns what it prints. A step is named as `module.step`."""
 
     def run(name: str, /, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
+        name, _, step = name.partition(".")
         module = importlib.import_module(f"ansible_collections.quorum.kubeadm.plugins.modules.{name}")
+        if step:
+            own = {key: value for key, value in arguments.items() if not key.startswith("_ansible_")}
+            arguments = {step: own, **{key: value for key, value in arguments.items() if key not in own}}
         # Once a test has imported the controller's code, Ansible displays a module's warnings instead of returning them.
         ending = mock.patch.object(AnsibleModule, "do_cleanup_files", autospec=True, side_effect=AnsibleModule.do_cleanup_files)
         with mock.patch.object(AnsibleModule, "warn", autospec=True) as warn, ending as ended:

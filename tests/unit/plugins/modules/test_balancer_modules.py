@@ -22,9 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_listener
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Outcome, greeting
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import Result
-from ansible_collections.quorum.kubeadm.plugins.modules import balancer_watch
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps import balancer_watch
 from ansible_collections.quorum.kubeadm.plugins.modules import balancer_listener as listener_module
-from ansible_collections.quorum.kubeadm.plugins.modules import balancer_probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import balancer_probe
 
 from .authority import Authority, authority, served
 
@@ -94,7 +94,7 @@ def made_balancer() -> Iterator[Callable[..., int]]:
 
 def probe(run_module: RunModule, port: int, **arguments: Any) -> dict[str, Any]:
     parameters = {"name": "api.example.org", "addresses": ["127.0.0.1"], "port": port, "backends": BACKENDS, "wait": 0, "timeout": 120, **arguments}
-    result = run_module("balancer_probe", **parameters)
+    result = run_module("_network_probe.balancer_probe", **parameters)
     assert not result.get("failed"), result
     assert not result["changed"]
     found: dict[str, Any] = result["probe"]
@@ -199,7 +199,7 @@ def test_a_backend_whose_name_for_it_leads_to_itself_does_not_try(run_module: Ru
     ],
 )
 def test_bad_arguments(run_module: RunModule, arguments: dict[str, Any], message: str) -> None:
-    result = run_module("balancer_probe", **{"name": "x", "addresses": ["127.0.0.1"], "backends": BACKENDS, "wait": 0, **arguments})
+    result = run_module("_network_probe.balancer_probe", **{"name": "x", "addresses": ["127.0.0.1"], "backends": BACKENDS, "wait": 0, **arguments})
     assert result["failed"]
     assert message in result["msg"]
 
@@ -264,7 +264,7 @@ def test_the_key_is_not_told(run_module: RunModule, files: balancer_listener.Fil
 @pytest.mark.parametrize(("outcome", "observed", "fails"), [("ignored", True, False), ("ignored", False, True), ("needed", True, True)])
 def test_only_a_declared_check_must_be_followed(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, outcome: str, observed: bool, fails: bool) -> None:
     monkeypatch.setattr(balancer_watch, "watch", lambda *_arguments: Result(outcome, 180))
-    result = run_module("balancer_watch", state="left", name="cp1", address="127.0.0.1", host="127.0.0.1", observed=observed)
+    result = run_module("_visit.balancer_watch", state="left", name="cp1", address="127.0.0.1", host="127.0.0.1", observed=observed)
     assert (bool(result.get("failed")), bool(result.get("warnings"))) == (fails, not fails)
 
 

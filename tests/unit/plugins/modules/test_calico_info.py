@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.modules import calico_info
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.steps import calico_info
 
 MANIFEST = Path(__file__).parents[4] / "molecule/calico/files/calico.yaml"
 
@@ -29,4 +29,4 @@ def test_the_image_is_read_after_a_restart_of_the_api_server():
 
 
 def test_a_cluster_without_calico_and_one_that_does_not_exist_yet(run_module, tmp_path):
-    assert image(Result(0, "", "")) == run_module("calico_info", kubeconfig=str(tmp_path / "admin.conf"))["image"] == ""
+    assert image(Result(0, "", "")) == run_module("_addons.calico_info", kubeconfig=str(tmp_path / "admin.conf"))["image"] == ""

@@ -173,7 +173,7 @@ FILE = {"path": "/nowhere/key.pem", "secret_content": SECRET, "hidden": "(?s).+"
         ("config_files", {"files": [FILE]}),
         ("bundle_files", {"path": "/nowhere", "files": [], "texts": [FILE]}),
         ("containerd_registries", {"registries": [{"registry": "a", "endpoints": [{"url": "https://b", "client_certificate": SECRET}]}]}),
-        ("kubeadm_reconfigure", {"state": "kept", "cluster_configuration": {"apiServer": {"extraEnvs": [{"name": "KEY", "value": SECRET}]}}}),
+        ("_kubeadm_host.kubeadm_reconfigure", {"state": "kept", "cluster_configuration": {"apiServer": {"extraEnvs": [{"name": "KEY", "value": SECRET}]}}}),
     ],
 )
 def test_no_secret_is_in_the_systems_log_or_shown(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, module: str, arguments: dict[str, Any]) -> None:

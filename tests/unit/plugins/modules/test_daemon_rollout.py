@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
-from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upload
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_upload
 
 from ...machines import objects
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.modules import dead_machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.steps import dead_machine
 
 
 @pytest.fixture(name="listener")
@@ -35,7 +35,7 @@ def test_silence_is_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_main(run_module: Callable[..., dict[str, Any]], listener: tuple[str, int]) -> None:
-    refused = run_module("dead_machine", name="cp3", addresses=[listener[0]], ports=[listener[1]])
+    refused = run_module("_network_probe.dead_machine", name="cp3", addresses=[listener[0]], ports=[listener[1]])
     assert refused["msg"].startswith(f"cp3 is not dead: its machine answers at 127.0.0.1, port {listener[1]}")
-    assert run_module("dead_machine", name="cp3", addresses=[])["tried"] == 0
+    assert run_module("_network_probe.dead_machine", name="cp3", addresses=[])["tried"] == 0
     assert {22, 10250, 6443, 2379, 2380} == {22, *dead_machine.REACHED}

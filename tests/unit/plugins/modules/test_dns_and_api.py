@@ -20,7 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader
-from ansible_collections.quorum.kubeadm.plugins.modules import dns_and_api, old_endpoint
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.steps import old_endpoint
+from ansible_collections.quorum.kubeadm.plugins.modules import _dns_and_api as dns_and_api
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 SERVERS, VIP = ["198.18.79.11", "198.18.79.12", "198.18.79.13"], "198.18.79.10"

@@ -32,11 +32,11 @@ Run = Callable[..., dict[str, Any]]
 @pytest.fixture
 def fault(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Iterator[Run]:
     """Runs drill_fault as a user of no systemd would."""
-    module = importlib.import_module(f"{PLUGINS}.modules.drill_fault")
+    module = importlib.import_module(f"{PLUGINS}.modules._drill_host")
     monkeypatch.setattr("os.geteuid", lambda: 1000)
 
     def run(**arguments: Any) -> dict[str, Any]:
-        with patch_module_args({"directory": str(tmp_path / "run"), **arguments}), pytest.raises(SystemExit):
+        with patch_module_args({"drill_fault": {"directory": str(tmp_path / "run"), **arguments}}), pytest.raises(SystemExit):
             module.main()
         result: dict[str, Any] = json.loads(capsys.readouterr().out)
         return result
@@ -114,19 +114,21 @@ def test_a_probe_neither_shows_its_urls_nor_has_them_masked(tmp_path, capsys, mo
 
 
 def test_timings_are_read_from_files(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    module = importlib.import_module(f"{PLUGINS}.modules.drill_timings")
-    monkeypatch.setattr(module, "run", lambda argv: MagicMock(stdout="Restart=always\nRestartUSec=100ms\n"))
-    with patch_module_args({"haproxy": str(FIXTURES / "haproxy.cfg"), "keepalived": str(FIXTURES / "keepalived.conf")}), pytest.raises(SystemExit):
+    module = importlib.import_module(f"{PLUGINS}.modules._drill_info")
+    monkeypatch.setattr(module.drill_timings, "run", lambda argv: MagicMock(stdout="Restart=always\nRestartUSec=100ms\n"))
+    files = {"haproxy": str(FIXTURES / "haproxy.cfg"), "keepalived": str(FIXTURES / "keepalived.conf")}
+    with patch_module_args({"drill_timings": files}), pytest.raises(SystemExit):
         module.main()
     timings = json.loads(capsys.readouterr().out)["timings"]
     assert (timings["advertisement"], timings["check_interval"], timings["priority"], timings["keepalived_restart"]) == (100, 100, 200, 100)
     # A control plane beside separate proxies has etcd alone.
-    with patch_module_args({"haproxy": "/no/such/file", "keepalived": "/no/such/file", "etcd": str(FIXTURES / "etcd.yaml")}), pytest.raises(SystemExit):
+    files = {"haproxy": "/no/such/file", "keepalived": "/no/such/file", "etcd": str(FIXTURES / "etcd.yaml")}
+    with patch_module_args({"drill_timings": files}), pytest.raises(SystemExit):
         module.main()
     timings = json.loads(capsys.readouterr().out)["timings"]
     assert timings == {"etcd_heartbeat": 100, "etcd_election": 500, "keepalived_restart": 100}
     nothing = dict.fromkeys(("haproxy", "keepalived", "etcd"), "/no/such/file")
     for found in ({}, {"haproxy": str(FIXTURES / "haproxy.cfg"), "etcd": str(FIXTURES / "etcd.yaml")}):
-        with patch_module_args({**nothing, **found}), pytest.raises(SystemExit):
+        with patch_module_args({"drill_timings": {**nothing, **found}}), pytest.raises(SystemExit):
             module.main()
         assert "the timings cannot be read" in json.loads(capsys.readouterr().out)["msg"]

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
-from ansible_collections.quorum.kubeadm.plugins.modules.encryption_in_force import wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.steps.encryption_in_force import wait
 
 from ...machines import lay_out
 

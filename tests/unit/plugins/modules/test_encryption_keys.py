@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, encryption_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, KEYRING, PLAIN, UNMADE, Layout, Provider, by_mark, mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
-from ansible_collections.quorum.kubeadm.plugins.modules.encryption_keys import work
+from ansible_collections.quorum.kubeadm.plugins.modules._encryption_keys import work
 
 OWN = {"name": "own", "secret": base64.b64encode(b"o" * 32).decode()}
 

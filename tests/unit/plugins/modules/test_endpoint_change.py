@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import api_server, clients, facts, proxy_daemons, references
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.modules import endpoint_config_maps, endpoint_kubeconfigs, old_endpoint, old_proxy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.steps import endpoint_config_maps, endpoint_kubeconfigs, old_endpoint, old_proxy
 
 from ...machines import CAPTURED, lay_out
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import stored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import PLAIN, Layout, Provider
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log
-from ansible_collections.quorum.kubeadm.plugins.modules import etcd_old_values
+from ansible_collections.quorum.kubeadm.plugins.modules import _etcd_old_values as etcd_old_values
 
 FIXTURES = Path(__file__).parents[2] / "fixtures/etcd"
 NEW = Provider(kind="secretbox", name="new", mark="")

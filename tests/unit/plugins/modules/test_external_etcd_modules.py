@@ -22,7 +22,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
     has_node_traces,
     read_traces,
 )
-from ansible_collections.quorum.kubeadm.plugins.modules import etcd_authority, join_credentials, kubeadm_etcd, kubeadm_init, kubeadm_upgrade
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_etcd
+from ansible_collections.quorum.kubeadm.plugins.modules import etcd_authority, join_credentials, kubeadm_init, kubeadm_upgrade
 
 from ...machines import CAPTURED, FIXTURES, lay_out
 from .authority import authority, served

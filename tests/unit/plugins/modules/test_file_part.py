@@ -12,7 +12,7 @@ import syslog
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
-from ansible_collections.quorum.kubeadm.plugins.modules import file_part
+from ansible_collections.quorum.kubeadm.plugins.modules import _file_part as file_part
 
 from .conftest import SHOWS_ARGUMENTS
 
@@ -37,6 +37,6 @@ def test_a_written_part_is_neither_returned_nor_logged(tmp_path, capsys, monkeyp
 
 @pytest.mark.parametrize("damaged", [gzip.compress(b"a part")[:-10], gzip.compress(b"a part")[:10] + b"\xff" * 20], ids=["cut short", "corrupt"])
 def test_a_damaged_part_fails_with_its_number(tmp_path, run_module, damaged):
-    result = run_module("file_part", path=str(tmp_path / "part"), number=3, content=base64.b64encode(damaged).decode())
+    result = run_module("_file_part", path=str(tmp_path / "part"), number=3, content=base64.b64encode(damaged).decode())
     assert result["failed"]
     assert result["msg"].startswith(f"part 3 of {tmp_path / 'part'}: ")

@@ -80,8 +80,8 @@ def test_bundle_images(differences, monkeypatch):
 
 def test_apt_packages(differences, monkeypatch):
     answering(monkeypatch, "kubelet\t1.37.2-1.1\tinstall\tinstalled\nkubeadm\t1.36.5-1.1\thold\tinstalled\n")
-    assert differences("apt_packages", packages=["kubelet=1.37.2-*"]) == []
-    assert differences("apt_packages", packages=["kubelet=1.37.2-*", "kubeadm=1.37.2-*"], hold=True) == ["install kubeadm=1.37.2-*", "hold kubelet"]
+    assert differences("_apt_packages", packages=["kubelet=1.37.2-*"]) == []
+    assert differences("_apt_packages", packages=["kubelet=1.37.2-*", "kubeadm=1.37.2-*"], hold=True) == ["install kubeadm=1.37.2-*", "hold kubelet"]
 
 
 def test_apt_source(differences, run_module, tmp_path, monkeypatch):

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_config_maps import store
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps.kubeadm_config_maps import store
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

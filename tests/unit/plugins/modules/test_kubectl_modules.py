@@ -69,7 +69,7 @@ DAEMON = {"apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "ne
 def test_coredns_without_a_node(run_module, kube, kubeconfig, nodes, options, unscheduled, failed):
     pod = {**FOUND["kube-proxy"]["pods"][0], "metadata": {"name": "coredns-1", "labels": {"k8s-app": "kube-dns"}}}
     kube.answers = {"get": listed([{**pod, "spec": {"nodeName": name}} for name in nodes])}
-    answer = run_module("wait_for_addons", nodes=["cp1"], kubeconfig=kubeconfig, **options)
+    answer = run_module("_addons.wait_for_addons", nodes=["cp1"], kubeconfig=kubeconfig, **options)
     assert (answer.get("dns_unscheduled"), "no DNS" in answer.get("msg", "")) == (unscheduled, failed)
 
 

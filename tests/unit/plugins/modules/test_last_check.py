@@ -14,7 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts, kubelet_server, reconfiguration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST
-from ansible_collections.quorum.kubeadm.plugins.modules import etcd_upgrade, kubeadm_reconfigure, kubeadm_upgrade, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_reconfigure
+from ansible_collections.quorum.kubeadm.plugins.modules import etcd_upgrade, kubeadm_upgrade, static_pods
 
 MEMBERS = [{"ID": number, "name": f"cp{number}", "clientURLs": [f"https://192.0.2.{number}:2379"]} for number in (1, 2, 3)]
 NEEDED = f"no quorum without the member on this host.*Not healthy: {MEMBERS[1]['name']}"

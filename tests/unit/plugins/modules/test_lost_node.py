@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.modules.lost_node import forget
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.steps.lost_node import forget
 
 
 def node(ready: str) -> str:

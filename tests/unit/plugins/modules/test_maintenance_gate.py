@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import gate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate import renewals, unrenewed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import Verdict, leaderless
-from ansible_collections.quorum.kubeadm.plugins.modules import maintenance_gate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps import maintenance_gate
 
 from ...machines import objects
 
@@ -76,8 +76,7 @@ def test_a_member_that_fails_during_the_wait_is_seen(monkeypatch):
     for name in ("local_kubectl", "read_control_plane", "local_endpoints", "asker", "renewals"):
         monkeypatch.setattr(gate, name, Mock())
     monkeypatch.setattr(gate, "is_dedicated", Mock(return_value=False))
-    monkeypatch.setattr(maintenance_gate, "AnsibleModule", Mock(return_value=module))
     monkeypatch.setattr(gate, "unrenewed", waited)
     monkeypatch.setattr(gate, "look", lambda *_arguments, **_named: Verdict(list(problems), ""))
-    maintenance_gate.main()
+    maintenance_gate.main(module)
     assert not module.exit_json.called and module.fail_json.call_args.kwargs["msg"].endswith("cp3 is down")

@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software import re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, Proxies
-from ansible_collections.quorum.kubeadm.plugins.modules import repository_probe as module
+from ansible_collections.quorum.kubeadm.plugins.modules import _repository_probe as module
 
 RunModule = Callable[..., dict[str, Any]]
 # What `apt-get install --print-uris keepalived` ends with on Debian 12.
@@ -48,7 +48,7 @@ def test_vrrp_to_a_peer_that_answers_and_to_one_that_does_not(run_module: RunMod
     with vrrp_probe.open_socket("127.0.0.2") as raw:
         peer = threading.Thread(target=vrrp_probe.echo, args=(raw, ["127.0.0.1"], 600))
         peer.start()
-        told = run_module("vrrp_probe", state="probe", address="127.0.0.1", peers={"cp2": "127.0.0.2", "cp3": "127.0.0.3"}, timeout=1)
+        told = run_module("_network_probe.vrrp_probe", state="probe", address="127.0.0.1", peers={"cp2": "127.0.0.2", "cp3": "127.0.0.3"}, timeout=1)
         peer.join(120)
     assert [(one["host"], one["reason"]) for one in told["blocked"]] == [("cp3", "no answer")] and not peer.is_alive()
 
@@ -82,7 +82,7 @@ def http_server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str
 
 
 def blocked(run_module: RunModule, url: str, **options: Any) -> list[tuple[str, str]]:
-    told = run_module("repository_probe", repositories=[{"url": url, "package": "kubeadm", "version": "1.37.2", "input": "cluster_repository_url"}], **options)
+    told = run_module("_repository_probe", repositories=[{"url": url, "package": "kubeadm", "version": "1.37.2", "input": "cluster_repository_url"}], **options)
     return [(one["host"], one["reason"]) for one in told["blocked"]]
 
 

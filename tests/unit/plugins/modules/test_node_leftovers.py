@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import dnf_text
-from ansible_collections.quorum.kubeadm.plugins.modules import node_leftovers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.steps import node_leftovers
 
 from ...machines import lay_out
 

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
-from ansible_collections.quorum.kubeadm.plugins.modules import node_registration
-from ansible_collections.quorum.kubeadm.plugins.modules.node_registration import Outcome, Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import node_registration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps.node_registration import Outcome, Refused
 
 from ...machines import lay_out, objects
 

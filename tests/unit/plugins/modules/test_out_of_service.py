@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxied_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover as moving
-from ansible_collections.quorum.kubeadm.plugins.modules import address_handover
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import address_handover
 
 RunModule = Callable[..., dict[str, Any]]
 VIP = "198.18.64.10"
@@ -55,7 +55,7 @@ def handing(monkeypatch: pytest.MonkeyPatch, run_module: RunModule) -> Callable[
         monkeypatch.setattr(address_handover, "run", host.run)
         monkeypatch.setattr(moving, "reset_connections", lambda address, _run: host.did.append(f"resets {address}"))
         monkeypatch.setattr("os.path.exists", lambda path: leaves and path == address_handover.LEAVES)
-        return run_module("address_handover", check_mode, address=VIP, state=state)
+        return run_module("_proxy_traffic.address_handover", check_mode, address=VIP, state=state)
 
     return hand
 

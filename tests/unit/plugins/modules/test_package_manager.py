@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, repository_keys
-from ansible_collections.quorum.kubeadm.plugins.modules import apt_source, package_manager
+from ansible_collections.quorum.kubeadm.plugins.modules import apt_source, _package_manager as package_manager
 
 from ...signing_keys import keyring
 
@@ -69,9 +69,9 @@ def with_apt(root, text):
 
 def test_exemptions_add_up(run_module, root):
     (root / "etc/apt/apt.conf.d").mkdir(parents=True)
-    assert run_module("package_manager", check_mode=True, daemons=["kubelet"])["changed"] and not daemons.exempt(root)
-    assert run_module("package_manager", daemons=["kubelet"])["changed"] and run_module("package_manager", daemons=["haproxy"])["changed"]
-    assert daemons.exempt(root) == ["haproxy", "kubelet"] and not run_module("package_manager", daemons=["kubelet"])["changed"]
+    assert run_module("_package_manager", check_mode=True, daemons=["kubelet"])["changed"] and not daemons.exempt(root)
+    assert run_module("_package_manager", daemons=["kubelet"])["changed"] and run_module("_package_manager", daemons=["haproxy"])["changed"]
+    assert daemons.exempt(root) == ["haproxy", "kubelet"] and not run_module("_package_manager", daemons=["kubelet"])["changed"]
     (root / daemons.UNATTENDED_UPGRADES).unlink()
     assert not daemons.exempt(root)
 
@@ -80,16 +80,16 @@ def test_exemptions_add_up(run_module, root):
 def test_a_key_is_renewed_once(run_module, root, monkeypatch, keys, state):
     key, asked = with_apt(root, keys[state]), offer(monkeypatch, keys["good"])
     assert [(one["repository"], one["expired"]) for one in repository_keys.expiring(time.time(), run, root)] == [("kubernetes", state == "expired")]
-    assert run_module("package_manager", check_mode=True, key_urls={"kubernetes": "https://mirror.example/key"})["changed"] and key.read_text() == keys[state]
-    assert run_module("package_manager", key_urls={"kubernetes": ""})["renewed"] == ["kubernetes"] and key.read_text() == keys["good"] + keys[state]
-    assert not run_module("package_manager")["changed"] and asked == ["https://mirror.example/key", *[f"{URL}/deb/Release.key"] * 2]
+    assert run_module("_package_manager", check_mode=True, key_urls={"kubernetes": "https://mirror.example/key"})["changed"] and key.read_text() == keys[state]
+    assert run_module("_package_manager", key_urls={"kubernetes": ""})["renewed"] == ["kubernetes"] and key.read_text() == keys["good"] + keys[state]
+    assert not run_module("_package_manager")["changed"] and asked == ["https://mirror.example/key", *[f"{URL}/deb/Release.key"] * 2]
 
 
 @pytest.mark.parametrize(("offered", "said"), [("due", "no valid key that expires later"), ("expired", "no valid key"), (None, "Connection refused")])
 def test_without_a_better_key_there_is_a_warning(run_module, root, monkeypatch, keys, offered, said):
     key = with_apt(root, keys["due"])
     offer(monkeypatch, keys.get(offered))
-    done = run_module("package_manager")
+    done = run_module("_package_manager")
     assert not done["changed"] and said in str(done["warnings"]) and key.read_text() == keys["due"]
 
 
@@ -122,7 +122,7 @@ def test_rpm_gets_the_extended_key(run_module, root, monkeypatch, gpg, keys):
     for command in ("rpmbuild -bb kubeadm.spec", f"rpmsign --addsign {package}", "rpmkeys --import old.asc", f"rpm --install --justdb {package}"):
         subprocess.run(command.split(), cwd=root, check=True)
     asked = offer(monkeypatch, keys["good"])
-    assert run_module("package_manager")["renewed"] == ["kubernetes"] and not run_module("package_manager")["changed"]
+    assert run_module("_package_manager")["renewed"] == ["kubernetes"] and not run_module("_package_manager")["changed"]
     assert asked == [f"{URL}/rpm/repodata/repomd.xml.key"] and run(["rpmkeys", "--checksig", str(root / package)]).rc == 0
 
 
@@ -145,7 +145,7 @@ def and_another_key(keys):
 def test_the_key_of_an_unmaintained_minor_is_renewed_from_a_later_one(run_module, root, monkeypatch, with_other):
     key = with_apt(root, with_other["expired"])
     offer_by_minor(monkeypatch, package_manager, {37: with_other["expired"], 38: with_other["other"], 40: with_other["due"], 41: with_other["good"]})
-    assert run_module("package_manager")["renewed"] == ["kubernetes"] and key.read_text() == with_other["good"] + with_other["expired"]
+    assert run_module("_package_manager")["renewed"] == ["kubernetes"] and key.read_text() == with_other["good"] + with_other["expired"]
 
 
 @pytest.mark.parametrize(
@@ -175,12 +175,12 @@ def test_rpm_gets_a_valid_key_before_the_first_package(run_module, root, monkeyp
     (root / "etc/yum.repos.d").mkdir(parents=True)
     (root / "etc/yum.repos.d/kubernetes.repo").write_text(f"[kubernetes]\ngpgkey = {URL}/rpm/repodata/repomd.xml.key\n")
     offer_by_minor(monkeypatch, package_manager, {37: keys["good"]})
-    assert not run_module("package_manager", installs_from="kubernetes")["changed"]
+    assert not run_module("_package_manager", installs_from="kubernetes")["changed"]
     if failed_before:
         (root / "old.asc").write_text(keys["due"])
         subprocess.run(["rpmkeys", "--import", root / "old.asc"], check=True)
     offer_by_minor(monkeypatch, package_manager, {37: keys["expired"], 38: keys["good"]})
-    changes = [run_module("package_manager", check_mode=check, installs_from="kubernetes")["changed"] for check in (True, False, False)]
+    changes = [run_module("_package_manager", check_mode=check, installs_from="kubernetes")["changed"] for check in (True, False, False)]
     (expires,) = repository_keys.copies_in_rpm(keys["good"], run).values()
     assert changes == [True, True, False] and expires > time.time() + 300 * 86400
 
@@ -208,7 +208,7 @@ def test_both_verifiers_of_apt_accept_a_repository_that_is_not_signed_again(run_
     offer_by_minor(monkeypatch, package_manager, {37: extension})
     key_url = f"{URL.replace('1.37', '1.38') if how == 'key of a later minor' else URL}/deb/Release.key"
     source = {"name": "kubernetes", "uri": f"{URL}/deb/", "suite": "/", "key_url": key_url, "packages": ["kubeadm"]}
-    changes = [(run_module("package_manager") if how == "renewal" else run_module("apt_source", **source))["changed"] for _run in range(2)]
+    changes = [(run_module("_package_manager") if how == "renewal" else run_module("apt_source", **source))["changed"] for _run in range(2)]
     assert changes == [True, False]
     signed = [str(directory / "Release.sig"), str(directory / "Release")]
     assert run(["sqv", "--keyring", str(key), *signed]).rc == 0
@@ -219,7 +219,7 @@ def test_both_verifiers_of_apt_accept_a_repository_that_is_not_signed_again(run_
 def test_the_repositorys_own_copy_adds_no_other_key(run_module, root, monkeypatch, with_other):
     key = with_apt(root, with_other["expired"])
     offer_by_minor(monkeypatch, package_manager, {37: with_other["other"], 38: with_other["good"]})
-    run_module("package_manager", key_urls={"kubernetes": f"{URL.replace('1.37', '1.38')}/deb/Release.key"})
+    run_module("_package_manager", key_urls={"kubernetes": f"{URL.replace('1.37', '1.38')}/deb/Release.key"})
     assert key.read_text() == with_other["good"] + with_other["expired"]
 
 
@@ -239,7 +239,7 @@ def test_a_key_is_renewed_with_the_repositorys_login(run_module, root, monkeypat
     (root / "etc/apt/auth.conf.d").mkdir()
     (root / "etc/apt/auth.conf.d/quorum-kubeadm-kubernetes.conf").write_text(f"machine {URL}/deb/ login ci password a/@#\n")
     sent = logins_sent(monkeypatch, keys["good"])
-    assert run_module("package_manager")["renewed"] == ["kubernetes"] and sent == [(f"{URL}/deb/Release.key", "ci", "a/@#")]
+    assert run_module("_package_manager")["renewed"] == ["kubernetes"] and sent == [(f"{URL}/deb/Release.key", "ci", "a/@#")]
 
 
 @pytest.mark.needs("rpmkeys")
@@ -253,5 +253,5 @@ def test_dnf_need_not_send_the_repositorys_login_for_the_key(run_module, root, m
     (root / "etc/yum.repos.d").mkdir(parents=True)
     (root / "etc/yum.repos.d/kubernetes.repo").write_text(f"[kubernetes]\nbaseurl = {URL}/rpm/\ngpgkey = {gpgkey}\nusername = ci\npassword = a/b\n")
     sent = logins_sent(monkeypatch, keys["good"])
-    assert [run_module("package_manager", installs_from="kubernetes", key_urls={"kubernetes": given})["changed"] for _run in range(2)] == [True, False]
+    assert [run_module("_package_manager", installs_from="kubernetes", key_urls={"kubernetes": given})["changed"] for _run in range(2)] == [True, False]
     assert set(sent) == {(gpgkey, *login)} and repository_keys.copies_in_rpm(keys["good"], run)

@@ -21,7 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kept_files, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, Failed, Trial
-from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_reconfigure, kubeadm_upload, node_marks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_reconfigure, kubeadm_upload
+from ansible_collections.quorum.kubeadm.plugins.modules import node_marks
 
 from ...machines import objects
 
@@ -269,13 +270,13 @@ def test_files_are_kept_before_somebody_writes_them(tmp_path: Path, monkeypatch:
     (tmp_path / "etc/kubernetes").mkdir(parents=True)
     (tmp_path / "policy.yaml").write_text("old")
     monkeypatch.setattr(kubeadm_reconfigure, "ROOT", tmp_path)
-    run_module("kubeadm_reconfigure", check_mode=True, state="kept", files=["/policy.yaml"])
+    run_module("_kubeadm_host.kubeadm_reconfigure", check_mode=True, state="kept", files=["/policy.yaml"])
     assert not kept_files.is_keeping(tmp_path)
-    assert run_module("kubeadm_reconfigure", state="kept", files=["/policy.yaml"])["changed"] is False
+    assert run_module("_kubeadm_host.kubeadm_reconfigure", state="kept", files=["/policy.yaml"])["changed"] is False
     assert (tmp_path / kept_files.BEFORE / "policy.yaml").read_text() == "old"
     (tmp_path / "policy.yaml").write_text("new")
     for resumed, way_back in ((True, "old"), (False, "new")):
-        run_module("kubeadm_reconfigure", state="kept", files=["/policy.yaml"], resumed=resumed)
+        run_module("_kubeadm_host.kubeadm_reconfigure", state="kept", files=["/policy.yaml"], resumed=resumed)
         assert (tmp_path / kept_files.BEFORE / "policy.yaml").read_text() == way_back
 
 
@@ -288,8 +289,8 @@ def test_documents_that_kubeadm_refuses_change_nothing(tmp_path: Path, monkeypat
     monkeypatch.setattr(kubeadm_reconfigure, "ROOT", tmp_path)
     monkeypatch.setattr(kubeadm_reconfigure, "exclusively", lambda: contextlib.nullcontext(run))
     monkeypatch.setattr(kubeadm_reconfigure, "planned", refuse)
-    run_module("kubeadm_reconfigure", state="kept", files=["/policy.yaml"])
+    run_module("_kubeadm_host.kubeadm_reconfigure", state="kept", files=["/policy.yaml"])
     (tmp_path / "policy.yaml").write_text("new")
-    result = run_module("kubeadm_reconfigure")
+    result = run_module("_kubeadm_host.kubeadm_reconfigure")
     assert (result["failed"], result["restored"]) == (True, True) and "unknown field maxPodz" in result["msg"]
     assert (tmp_path / "policy.yaml").read_text() == "old" and not kept_files.is_keeping(tmp_path)

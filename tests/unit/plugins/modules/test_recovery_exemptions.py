@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import finalizers
-from ansible_collections.quorum.kubeadm.plugins.modules import recovery_exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.steps import recovery_exemptions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _exemptions
 
 ROOT = Path(__file__).parents[4]

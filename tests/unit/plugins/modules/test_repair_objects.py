@@ -22,7 +22,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader, remedy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
-from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info, repair_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.steps import repair_objects
+from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 CAPTURED = json.loads((FIXTURES / "cluster/kubeadm_objects_1.36.5.json").read_text(encoding="utf-8"))
@@ -147,7 +148,7 @@ def test_a_service_of_another_name_before_coredns(root: Path, name: str, wanted:
 
 def test_a_missing_temporary_directory_of_ansible_causes_no_warning(run_module, monkeypatch, tmp_path):
     monkeypatch.setattr(repair_objects, "repair", lambda _params, _check_mode, work: {"changed": work.is_dir()})
-    done = run_module("repair_objects", version="1.37.2", **{name: {} for name in ARGUMENTS}, _ansible_remote_tmp=str(tmp_path / "tmp"))
+    done = run_module("_repair_cluster.repair_objects", version="1.37.2", **{name: {} for name in ARGUMENTS}, _ansible_remote_tmp=str(tmp_path / "tmp"))
     assert done["changed"] and "warnings" not in done
 
 

@@ -209,5 +209,5 @@ def test_site_restarts_containerd_on_one_member_at_a_time() -> None:
     running = [(play, task) for play, task in every if any(str(value).endswith("/nodes/containerd.yml") for value in task.values())]
     assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None)]
     assert trial["block"][trial["block"].index(running[1][1]) + 1]["ansible.builtin.import_tasks"] == "../nodes/containerd_serves.yml"
-    states = [task["quorum.kubeadm.containerd_trial"]["state"] for task in (trial["block"][0], trial["block"][-1], trial["rescue"][0])]
+    states = [task["quorum.kubeadm._trial"]["containerd_trial"]["state"] for task in (trial["block"][0], trial["block"][-1], trial["rescue"][0])]
     assert states == ["kept", "passed", "restored"]

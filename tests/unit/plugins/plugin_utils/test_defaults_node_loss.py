@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import DEPLOYMENT, OWN_SLICE, SERVICE, state
-from ansible_collections.quorum.kubeadm.plugins.modules.node_room import require_room
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.steps.node_room import require_room
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.choices import with_defaults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, reservations, timings

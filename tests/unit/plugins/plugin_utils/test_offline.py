@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import DIGEST, ORIGIN, REMOTE, Revision, decide
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_images import oci_images
-from ansible_collections.quorum.kubeadm.plugins.modules import used_images_info
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.steps import used_images_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents, bundle_layout, bundle_offers, cluster_bundle
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import reconfiguration as on_nodes, static_pods
-from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upload
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_upload
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import SERVED_NAME, Difference, Drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import COMPONENTS, SHARED, obstacles, reconfiguration, work
 

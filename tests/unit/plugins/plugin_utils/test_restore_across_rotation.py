@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import history
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import KUBELET_CERTIFICATE, PKI
-from ansible_collections.quorum.kubeadm.plugins.modules.restored_trust import work
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.steps.restored_trust import work
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import newest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.rotations import as_restored
 from ansible_collections.quorum.kubeadm.tests.unit.plugins.modules import authority as issued
