@@ -4,7 +4,7 @@ requires_ansible: ">=2.22.0"
 plugin_routing:
   # All that have no action of their own.
   modules:
-    _addons: &on_host {action_plugin: quorum.kubeadm.host_module}
+    _addons: &on_host {action_plugin: quorum.kubeadm._host_module}
     _admission_rules: *on_host
     _apt_packages: *on_host
     _config_maps: *on_host

@@ -6,8 +6,9 @@
   gather_facts: false
   tasks:
     - name: Check the destination and the hosts
-      quorum.kubeadm.cluster_adoption:
-        step: check
+      quorum.kubeadm._export:
+        step: inventory
+        stage: check
         # A collection is refused, and not expanded first.
         dest: "{{ true if adopt_to | default('') is iterable and adopt_to | default('') is not string else adopt_to | default(omit) }}"
       run_once: true
@@ -25,7 +26,8 @@
     serving: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars) }}"
   tasks:
     - name: Gather facts about the hosts
-      quorum.kubeadm.cluster_host_info:
+      quorum.kubeadm._plan:
+        step: look
       register: found
 
     - name: Gather facts about the cluster
@@ -38,13 +40,14 @@
       register: living
 
     - name: List the other nodes
-      quorum.kubeadm.cluster_adoption:
-        step: discover
+      quorum.kubeadm._export:
+        step: inventory
+        stage: discover
       run_once: true
       register: discovered
 
     - name: Read kubeadm's defaults
-      quorum.kubeadm.kubeadm_files:
+      quorum.kubeadm._kubeadm_files:
         cluster_configuration: "{{ discovered.configuration }}"
         init_configuration:
           localAPIEndpoint:
@@ -68,7 +71,8 @@
     plan: "{{ described.plan }}"
   tasks:
     - name: Gather facts about the other nodes
-      quorum.kubeadm.cluster_host_info:
+      quorum.kubeadm._plan:
+        step: look
       when: "'discovered_nodes' in group_names"
       register: discovered_node
 
@@ -80,13 +84,14 @@
       no_log: true
 
     - name: Read the settings of the hosts
-      quorum.kubeadm.adoption_info:
+      quorum.kubeadm._adoption_info:
       when: &of_the_cluster found.node is defined and (found.node.state in ['control_plane', 'worker'] or found.node.own_proxies | length > 0)
       register: settings
 
     - name: Describe the cluster by its ConfigMaps
-      quorum.kubeadm.cluster_adoption:
-        step: draft
+      quorum.kubeadm._export:
+        step: inventory
+        stage: draft
       run_once: true
       register: described
 
@@ -94,13 +99,14 @@
       ansible.builtin.import_tasks: tasks/drift/files.yml
 
     - name: Add the settings that were made by hand
-      quorum.kubeadm.cluster_adoption:
-        step: refine
+      quorum.kubeadm._export:
+        step: inventory
+        stage: refine
       run_once: true
       register: described
 
     - name: Read the settings again, with the files that flags name
-      quorum.kubeadm.adoption_info:
+      quorum.kubeadm._adoption_info:
         files: "{{ described.files }}"
         edits: "{{ inventory_hostname == plan.primary }}"
       when: *of_the_cluster
@@ -115,7 +121,8 @@
   gather_facts: false
   tasks:
     - name: Write the inventory
-      quorum.kubeadm.cluster_adoption:
-        step: write
+      quorum.kubeadm._export:
+        step: inventory
+        stage: write
         dest: "{{ adopt_to }}"
       run_once: true

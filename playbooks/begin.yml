@@ -2,7 +2,8 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
 # `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
-# `written_objects` are those of kubeadm that it writes, as the module admission_info names them. `has_other_work` is as in the module cluster_visits.
+# `written_objects` are those of kubeadm that it writes, as the module admission_info names them.
+# `has_other_work` is set if the playbook also works on nodes without visiting them: if none needs a visit, nothing is printed.
 - name: Start the procedure
   hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
@@ -17,7 +18,8 @@
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
     - name: List the nodes to work on
-      quorum.kubeadm.cluster_visits:
+      quorum.kubeadm._waves:
+        step: order
         plan: "{{ plan }}"
         procedure: "{{ procedure }}"
         todo: "{{ todo | default(plan.todo) }}"
@@ -43,7 +45,7 @@
             serving: "{{ plan.primary }}"
       always:
         - name: Release the Lease of an earlier run
-          quorum.kubeadm.procedure_lease:
+          quorum.kubeadm._procedure_lease:
             state: free
             run: "{{ plan.lease.run }}"
             takes_over: "{{ plan.lease.takes_over }}"
@@ -55,7 +57,8 @@
       when: walk.visits.nodes | length == 0
 
     - name: Check that the API server admits the changes
-      quorum.kubeadm.cluster_admission:
+      quorum.kubeadm._plan:
+        step: admission
         procedure: "{{ procedure }}"
         hosts: "{{ walk.visits.nodes }}"
         objects: "{{ written_objects | default([]) }}"
@@ -73,7 +76,7 @@
           loop: "{{ plan.lease.waits_for }}"
 
         - name: Acquire the Lease
-          quorum.kubeadm.procedure_lease:
+          quorum.kubeadm._procedure_lease:
             options: "{{ planned.options | default(omit) }}"
             pending: "{{ walk.waves.pending }}"
             run: "{{ plan.lease.run }}"

@@ -5,5 +5,6 @@
   gather_facts: false
   tasks:
     - name: Fetch what the bundle lacks
-      quorum.kubeadm.cluster_bundle:
+      quorum.kubeadm._export:
+        step: bundle
       run_once: true

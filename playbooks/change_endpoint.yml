@@ -108,7 +108,8 @@
     downtime: "{{ (away > 0 and plan.backends | length == 1) | ternary(['Downtime: the only API server was away for ' ~ away ~ ' seconds.'], []) }}"
   tasks:
     - name: Print the next steps
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         plan: "{{ plan | combine({'closing': plan.closing + downtime}) }}"
       run_once: true
       when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

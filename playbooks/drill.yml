@@ -44,7 +44,7 @@
             drill_state_file: "{{ plan.vrrp.state_file }}"
       always:
         - name: Release the Lease
-          quorum.kubeadm.procedure_lease:
+          quorum.kubeadm._procedure_lease:
             state: returned
             run: "{{ plan.lease.run }}"
             procedure: drill

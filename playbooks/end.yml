@@ -53,7 +53,7 @@
         - name: Release the Lease and report the result
           block:
             - name: Release the Lease
-              quorum.kubeadm.procedure_lease:
+              quorum.kubeadm._procedure_lease:
                 state: "{{ is_unfinished | ternary('marked', 'free') }}"
                 run: "{{ plan.lease.run }}"
                 procedure: "{{ procedure }}"
@@ -87,7 +87,8 @@
               when: plan.left_behind.notice | length > 0
 
             - name: List the nodes that are left after a stop
-              quorum.kubeadm.wave_check:
+              quorum.kubeadm._waves:
+                step: gates
                 moment: end
               when: hostvars.localhost.__progress.is_clean | default(false)
 

@@ -67,5 +67,6 @@
           when: __monitoring_token is not skipped
 
     - name: Print the next steps
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
       run_once: true

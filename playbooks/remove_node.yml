@@ -90,7 +90,8 @@
   gather_facts: false
   tasks:
     - name: Print the next steps
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         plan: "{{ planned.plan }}"
       run_once: true
       when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

@@ -31,6 +31,7 @@
       ansible.builtin.include_tasks: tasks/nodes/reset.yml
 
     - name: Print the summary
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         plan: "{{ plan }}"
       run_once: true

@@ -136,6 +136,7 @@
       when: __visit_erased.copies | default([]) | length > 0
 
     - name: Print the next steps
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         plan: "{{ plan }}"
       run_once: true

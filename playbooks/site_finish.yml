@@ -115,7 +115,7 @@
       ansible.builtin.import_tasks: tasks/drift/own_files.yml
 
     - name: Release the Lease
-      quorum.kubeadm.procedure_lease:
+      quorum.kubeadm._procedure_lease:
         state: returned
         run: "{{ plan.lease.run }}"
         procedure: site
@@ -124,7 +124,8 @@
       run_once: true
 
     - name: Print the summary
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         cluster: "{{ living.cluster | combine(__after_init, __after_calico, __after_joins) if living.cluster is defined else omit }}"
         corrections: "{{ __site_scope.corrections }}"
       vars:

@@ -51,7 +51,7 @@
     plan: "{{ planned.plan }}"
   tasks:
     - name: Acquire the Lease of the new cluster
-      quorum.kubeadm.procedure_lease:
+      quorum.kubeadm._procedure_lease:
         state: borrowed
         run: "{{ plan.lease.run }}"
         procedure: site

@@ -41,20 +41,22 @@
       when: "'restore' not in plan.words and not plan.words.discard_settings | default(false, true) | bool"
 
     - name: Check that the API server admits the new nodes
-      quorum.kubeadm.cluster_admission:
+      quorum.kubeadm._plan:
+        step: admission
         procedure: site
       delegate_to: "{{ plan.primary }}"
       run_once: true
       when: plan.joining | length > 0 and not plan.initialise and 'restore' not in plan.words and living.cluster.reachable | default(false)
 
     - name: Evaluate the roles for the workers
-      quorum.kubeadm.worker_expectations:
+      quorum.kubeadm._plan:
+        step: expectations
         file: tasks/site/compared.yml
       run_once: true
       register: __site_expected
 
     - name: Find what differs on the host
-      quorum.kubeadm.host_differences:
+      quorum.kubeadm._host_differences:
         file: tasks/site/compared.yml
         expected_variable: __site_expected
       when: inventory_hostname not in __site_expected.not_compared
@@ -67,7 +69,8 @@
       run_once: true
 
     - name: List the hosts that need work
-      quorum.kubeadm.cluster_scope:
+      quorum.kubeadm._plan:
+        step: scope
         differences_variable: kubeadm_files
         releases: "{{ __charts.releases | default([]) }}"
       run_once: true

@@ -25,7 +25,8 @@
           register: snapshot
 
         - name: Write the archive on the controller
-          quorum.kubeadm.snapshot_archive:
+          quorum.kubeadm._export:
+            step: snapshot
             snapshot: "{{ snapshot }}"
             cluster: "{{ living.cluster }}"
             host: "{{ source }}"

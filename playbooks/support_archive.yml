@@ -24,7 +24,7 @@
 
     # Of all hosts first: the log of one may have the secret of another.
     - name: Find the secrets to remove
-      quorum.kubeadm.support_info:
+      quorum.kubeadm._support_info:
         objects: "{{ inventory_hostname in __support_asked }}"
       when: found is not skipped
       register: __support_secrets
@@ -32,13 +32,14 @@
       ignore_errors: true
 
     - name: Prepare the archive
-      quorum.kubeadm.support_archive:
+      quorum.kubeadm._export:
+        step: support_archive
         stage: prepare
       run_once: true
       register: __support
 
     - name: Collect states and logs
-      quorum.kubeadm.support_info:
+      quorum.kubeadm._support_info:
         objects: "{{ inventory_hostname in __support_asked }}"
         log_size: "{{ __support.log_sizes[inventory_hostname] }}"
         hours: "{{ __support.hours }}"
@@ -48,6 +49,7 @@
       ignore_errors: true
 
     - name: Write the archive on the controller
-      quorum.kubeadm.support_archive:
+      quorum.kubeadm._export:
+        step: support_archive
         stage: write
       run_once: true

@@ -4,7 +4,7 @@
   gather_facts: false
   tasks:
     - name: Leave a listener
-      quorum.kubeadm.balancer_listener:
+      quorum.kubeadm._balancer_listener:
         name: left
       register: left
 

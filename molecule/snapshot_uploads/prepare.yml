@@ -7,7 +7,7 @@
   gather_facts: false
   tasks:
     - name: Install age
-      quorum.kubeadm.host_packages:
+      quorum.kubeadm._host_packages:
         packages: [age]
 
     - name: Generate a key

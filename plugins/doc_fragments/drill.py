@@ -15,21 +15,12 @@ options:
     choices: [%s]
 """
 
-# Follows the option `fault`.
-REPEATED = """\
-    required: true
-  repeat:
-    description: Which round of it this is.
-    type: int
-    default: 1
-"""
-
 
 class ModuleDocFragment:
-    """The option `fault` alone, the options that name a round, and those of a client of the endpoint."""
+    """The option `fault` alone, and those of a client of the endpoint."""
 
     # Set below, as ansible-test reads plain texts alone.
-    DOCUMENTATION = ROUND = ""
+    DOCUMENTATION = ""
 
     CLIENT = r"""
 options:
@@ -66,4 +57,3 @@ options:
 
 
 ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join(FAULTS)
-ModuleDocFragment.ROUND = ModuleDocFragment.DOCUMENTATION + REPEATED

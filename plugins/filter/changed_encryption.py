@@ -18,7 +18,7 @@ options:
     type: dict
     required: true
   files:
-    description: The files that change, as M(quorum.kubeadm.kubeadm_files) returns them.
+    description: The files that change, as C(_kubeadm_files) returns them.
     type: list
     elements: dict
     required: true

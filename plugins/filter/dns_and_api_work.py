@@ -15,7 +15,7 @@ description:
 positional: cluster, goal
 options:
   _input:
-    description: The plan of M(quorum.kubeadm.cluster_plan).
+    description: The plan of C(_plan:make).
     type: dict
     required: true
   cluster:

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to this collection's playbooks and roles.
-  - Adds the keys' secrets to the providers from M(quorum.kubeadm.cluster_plan), which contain none. If a key is missing, there is no file.
+  - Adds the keys' secrets to the providers from C(_plan:make), which contain none. If a key is missing, there is no file.
 positional: _input, keys
 options:
   _input:

@@ -12,7 +12,7 @@ DOCUMENTATION:
     - Internal to this collection's playbooks and roles.
   options:
     _input:
-      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what M(quorum.kubeadm.cluster_scope) returned as C(__site_scope).
+      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what C(_plan:scope) returned as C(__site_scope).
       type: dict
       required: true
     play:

@@ -49,7 +49,7 @@ def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> li
 
 
 def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list[str]:
-    """The hosts of a play of `site`, by what cluster_scope returned."""
+    """The hosts of a play of `site`, by what _plan:scope returned."""
     scope = stored_once(hostvars, "__site_scope")
     return [str(host) for host in scope["hosts"][play]] if scope else []
 

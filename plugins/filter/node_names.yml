@@ -10,7 +10,7 @@ DOCUMENTATION:
   author: Quorum contributors (@quorum)
   description:
     - Internal to this collection's playbooks and roles.
-    - Reads the results of M(quorum.kubeadm.cluster_host_info) that are registered as C(found).
+    - Reads the results of C(_plan:look) that are registered as C(found).
   options:
     _input:
       description: Names of hosts.
@@ -22,7 +22,7 @@ DOCUMENTATION:
       type: dict
       required: true
     elsewhere:
-      description: Results of M(quorum.kubeadm.cluster_host_info) for hosts beyond the play, from a loop over their names.
+      description: Results of C(_plan:look) for hosts beyond the play, from a loop over their names.
       type: list
       elements: dict
       default: []

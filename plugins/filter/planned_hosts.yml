@@ -14,7 +14,7 @@ DOCUMENTATION:
       host some time and a line.
   options:
     _input:
-      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what M(quorum.kubeadm.cluster_plan) returned as C(planned).
+      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what C(_plan:make) returned as C(planned).
       type: dict
       required: true
     fields:

@@ -10,7 +10,7 @@ DOCUMENTATION:
   author: Quorum contributors (@quorum)
   description:
     - Internal to this collection's playbooks and roles.
-    - Selects the hosts whose API server was ready when M(quorum.kubeadm.cluster_host_info) ran, in the order given.
+    - Selects the hosts whose API server was ready when C(_plan:look) ran, in the order given.
   options:
     _input:
       description: Names of hosts.
@@ -22,11 +22,11 @@ DOCUMENTATION:
       type: dict
       required: true
     facts_variable:
-      description: The variable that the result of M(quorum.kubeadm.cluster_host_info) was registered as.
+      description: The variable that the result of C(_plan:look) was registered as.
       type: str
       default: found
     elsewhere:
-      description: Results of M(quorum.kubeadm.cluster_host_info) for hosts beyond the play, from a loop over their names.
+      description: Results of C(_plan:look) for hosts beyond the play, from a loop over their names.
       type: list
       elements: dict
       default: []

@@ -25,7 +25,7 @@ DOCUMENTATION:
 
 EXAMPLES: |
   - name: Release the Lease
-    quorum.kubeadm.procedure_lease:
+    quorum.kubeadm._procedure_lease:
       state: free
       run: "{{ plan.lease.run }}"
       procedure: reboot

@@ -13,7 +13,7 @@ DOCUMENTATION:
     - For the C(serial) of a play, which sees no variable of a host by itself.
   options:
     _input:
-      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what M(quorum.kubeadm.cluster_visits) returned as C(walk).
+      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what C(_waves:order) returned as C(walk).
       type: dict
       required: true
 

@@ -13,7 +13,7 @@ DOCUMENTATION:
     - A pattern cannot name the group C(etcd), which most inventories lack and some have for another purpose.
   options:
     _input:
-      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what M(quorum.kubeadm.cluster_plan) returned as C(planned).
+      description: The variables of all hosts, O(ignore:hostvars). Those of the run have what C(_plan:make) returned as C(planned).
       type: dict
       required: true
     pattern:

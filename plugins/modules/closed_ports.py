@@ -65,7 +65,7 @@ closed:
   elements: str
   sample: ["cp2 port 2380 (etcd's members): no answer"]
 blocked:
-  description: The same for M(quorum.kubeadm.network_report), with the C(host), the C(target) there, the C(reason) and the C(advice).
+  description: The same for a report, with the C(host), the C(target) there, the C(reason) and the C(advice).
   returned: success
   type: list
   elements: dict

@@ -536,7 +536,7 @@ node:
       type: str
       version_added: 0.20.0
     unfinished_restore:
-      description: The C(record) of M(quorum.kubeadm.kubeadm_restore) until the restore has ended.
+      description: The record of a restore, until it has ended.
       returned: when there is one
       type: dict
       version_added: 0.20.0
@@ -549,7 +549,7 @@ node:
       elements: dict
       version_added: 0.20.0
     restoring:
-      description: Whether this control plane begins with a snapshot, by a run of M(quorum.kubeadm.kubeadm_restore) that has not come to its end.
+      description: Whether this control plane begins with a snapshot, by a restore that has not come to its end.
       type: bool
     has_old_endpoint:
       description: Whether a change of the endpoint has begun on this host, and has not removed the old endpoint yet.

@@ -20,7 +20,6 @@ description:
   - Runs on the controller and connects to no host.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
-  - quorum.kubeadm.internal
 attributes:
   check_mode:
     description: Can run in check_mode and return changed status prediction without modifying the target.
@@ -39,8 +38,8 @@ options:
     default: []
   measured:
     description: >-
-      The results of M(quorum.kubeadm.drill_probe) with O(quorum.kubeadm.drill_probe#module:state=absent) in a loop over the clients. The role
-      P(quorum.kubeadm.measured#role) registers them. Without any, the table has durations alone.
+      The records of the clients, as the role P(quorum.kubeadm.measured#role) registers them.
+      Without any, the table has durations alone.
     type: list
     elements: dict
     default: []

@@ -40,7 +40,7 @@ def navigation(index: str) -> str:
         caption = section.partition("\n")[0]
         entries = [f"{title} <{page}>" for title, page in re.findall(r"(?m)^- \[(.+?)\]\((\S+)\.md\)", section)]
         if caption == "Reference":
-            entries.append("All roles, modules and filters </collection/index>")
+            entries.append("Roles, modules and filters </collection/index>")
         if entries:
             groups += ["", "```{toctree}", ":hidden:", f":caption: {caption}", "", *entries, "```"]
     return "\n".join(groups)

@@ -25,7 +25,7 @@ if host not in answers["node_info"]:
     sys.exit(255)
 print(*re.findall(r"BECOME-SUCCESS-\w+", line), flush=True)
 sent = sys.stdin.read()
-module = re.search(r"module_fqn='.*\.(\w+)'", sent)[1]
+module = re.search(r"module_fqn='.*\.(\w+)'", sent)[1].removeprefix("_")
 answer = answers[module] if module == "cluster_info" else answers["defaults"] if "cgroupfs" not in sent and module == "kubeadm_files" else answers[module][host]
 print(json.dumps(answer))
 """

@@ -26,7 +26,7 @@ def test_the_host_sees_the_end_of_a_run_that_fails(tmp_path, pipelining):
     python.chmod(0o755)
     host = {"ansible_connection": "local", "ansible_python_interpreter": str(python), "ansible_pipelining": pipelining}
     tasks = [
-        {"quorum.kubeadm.procedure_lease": {"state": "borrowed", "run": "x", "procedure": "site", "until_exit": True}},
+        {"quorum.kubeadm._procedure_lease": {"state": "borrowed", "run": "x", "procedure": "site", "until_exit": True}},
         {"pause": {"seconds": 2}},
         {"fail": {"msg": f"ended: {{{{ lookup('file', '{log}', rstrip=false) | length }}}}"}},
     ]

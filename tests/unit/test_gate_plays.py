@@ -39,14 +39,14 @@ NAMES = {
     "pending_hook:absent": "settled",
     "node_drain:drained": "drain",
     "node_drain:left": "return",
-    "procedure_lease:free": "free",
-    "procedure_lease:marked": "marked",
+    "_procedure_lease:free": "free",
+    "_procedure_lease:marked": "marked",
 }
 PLAYS = """
 - hosts: all
   gather_facts: false
   tasks:
-    - quorum.kubeadm.cluster_plan: {procedure: reboot, cluster: "{{ living.cluster }}"}
+    - quorum.kubeadm._plan: {step: make, procedure: reboot, cluster: "{{ living.cluster }}"}
       run_once: true
       register: planned
 - {import_playbook: quorum.kubeadm.begin, vars: {procedure: reboot}}
@@ -162,7 +162,7 @@ def test_a_gate_before_a_control_plane_says_how_to_return_a_worker(run):
 
 def test_a_hook_with_an_unknown_module_is_refused_before_the_lease(run, tmp_path):
     succeeds, _calls, output = run("-ereboot_all=yes", hook="- comand: a")
-    assert not succeeds and "comand" in output and "procedure_lease" not in (tmp_path / "calls").read_text()
+    assert not succeeds and "comand" in output and "_procedure_lease" not in (tmp_path / "calls").read_text()
 
 
 def test_check_mode_waits_for_no_gate_and_a_canary_limits_the_wave(run):
@@ -188,4 +188,4 @@ def test_a_stopped_upgrade_neither_raises_etcd_nor_queues_the_next_minor(tmp_pat
     last = {**start, "tasks": [{"assert": {"that": "groups.upgraded_further is not defined"}}]}
     steps = [start, plays["Raise etcd, one member at a time"], planned_by_hand.END, plays["Check for another version in the upgrade path"], last]
     done = planned_by_hand.run(tmp_path, steps, hosts, playbook)
-    assert (done.code, done.calls) == (0, {"primary": ["procedure_lease:free"]}) and "Stopped early: the window has ended" in done.output, done.output
+    assert (done.code, done.calls) == (0, {"primary": ["_procedure_lease:free"]}) and "Stopped early: the window has ended" in done.output, done.output

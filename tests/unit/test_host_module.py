@@ -15,6 +15,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.bytecode_cache import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import READ_ONLY, HostAction, with_bytecode_cache
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.step_action import StepAction
 
 from .ansible_programs import run_in
 from .task_files import ROOT, read
@@ -28,7 +29,7 @@ sed "s|{DIRECTORY}|$host.cache|g" | sh -c "$command"
 
 
 def test_every_module_without_an_action_is_routed_to_host_module():
-    expected = dict.fromkeys({path.stem for path in ROOT.glob("plugins/modules/*.py")} - ACTIONS, "quorum.kubeadm.host_module")
+    expected = dict.fromkeys({path.stem for path in ROOT.glob("plugins/modules/*.py")} - ACTIONS, "quorum.kubeadm._host_module")
     routes = read(ROOT / "meta/runtime.yml")["plugin_routing"]["modules"]
     # The old name of a module has a redirect instead, and any name may be deprecated.
     assert {name: route["action_plugin"] for name, route in routes.items() if "action_plugin" in route and "redirect" not in route} == expected
@@ -36,7 +37,8 @@ def test_every_module_without_an_action_is_routed_to_host_module():
 
 def test_every_action_that_runs_modules_uses_the_cache():
     classes = {name: importlib.import_module(f"ansible_collections.quorum.kubeadm.plugins.action.{name}").ActionModule for name in ACTIONS}
-    assert [name for name, action in classes.items() if not issubclass(action, (HostAction, ControllerAction))] == ["machine_reboot"]
+    classes |= {f"{name}:{key}": step for name, action in classes.items() for key, step in getattr(action, "STEPS", {}).items()}
+    assert [name for name, action in classes.items() if not issubclass(action, (HostAction, ControllerAction, StepAction))] == ["machine_reboot"]
 
 
 def caches_after(directory, hosts, tasks, *options):
@@ -76,7 +78,7 @@ def test_check_mode_writes_no_cache(tmp_path):
 @pytest.mark.parametrize(("playbook", "on_the_controller"), [("adopt", 2), ("verify", 0)])
 def test_the_plays_that_promise_it_write_no_cache(playbook, on_the_controller):
     others = [play for play in read(ROOT / f"playbooks/{playbook}.yml") if not play.get("vars", {}).get(READ_ONLY)]
-    assert ["quorum.kubeadm.cluster_adoption" in task for play in others for task in play["tasks"]] == [True] * on_the_controller
+    assert ["quorum.kubeadm._export" in task for play in others for task in play["tasks"]] == [True] * on_the_controller
 
 
 def test_other_input_is_sent_unchanged():

@@ -91,7 +91,7 @@ MECHANISMS = {
     "backup": (
         r"shutil\.copy(2|file|tree)?\(",
         ["_host/backups.py"],
-        {"a working copy, not a backup": ["addon_edits.py", "certificate_renewal.py", "restored_node.py", "etcd/remedies.py", "bundle_packages.py"]},
+        {"a working copy, not a backup": ["addon_edits.py", "certificate_renewal.py", "restored_node.py", "etcd/remedies.py", "_host_packages.py"]},
     ),
     "record of a step": (
         r"\.touch\(|(write_text|atomic\.write)\(.*json\.dumps|json\.dump\(",
@@ -101,7 +101,7 @@ MECHANISMS = {
     "signal": (
         r"os\.kill(pg)?\(",
         ["_base/processes.py"],
-        {"ends a process group of its own": ["_base/command.py", "_maintenance/gate_command.py", "action/procedure_lease.py"]},
+        {"ends a process group of its own": ["_base/command.py", "_maintenance/gate_command.py", "action/_procedure_lease.py"]},
     ),
     "scan of /proc": (
         r'\[0-9\]\*["/]|(?i:proc)"?\)?\.(iterdir|glob)|(listdir|scandir)\("?/?proc"?\)',

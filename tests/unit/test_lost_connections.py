@@ -71,7 +71,7 @@ NODE = {
     "inputs": {"containerd_config": {}},
 }
 DIVERT = ["address_handover:away", "proxy_server:draining", "etcd_leader", "proxy_server:drained"]
-ENTER = ["procedure_lease", "maintenance_gate", "node_drain:drained", *DIVERT, "maintenance_gate"]
+ENTER = ["_procedure_lease", "maintenance_gate", "node_drain:drained", *DIVERT, "maintenance_gate"]
 LEAVE = ["node_serving", "proxy_server:ready", "address_handover:present", "node_drain:left"]
 # hostvars, from which a play takes the size of its batches, is undefined until one play has run.
 FIRST = {"hosts": "primary", "gather_facts": False}
@@ -149,7 +149,7 @@ def visits(procedure: str) -> dict[str, Any]:
 
 def assert_reported(done: Run, lost: list[int], lease: str = "marked") -> None:
     """The run reaches its last play, releases the Lease, and fails with a line for each node that lost a connection."""
-    assert done.code != 0 and done.calls.get("primary") == [f"procedure_lease:{lease}"], done.output
+    assert done.code != 0 and done.calls.get("primary") == [f"_procedure_lease:{lease}"], done.output
     last = done.output.rpartition("TASK [")[2]
     assert [number for number in [0, *lost] if f"n{number}: " in last] == lost and "Connection reset by peer" in last, done.output
 
@@ -171,7 +171,7 @@ def test_a_node_is_not_reset_unless_its_pods_were_seen_elsewhere(tmp_path: Path)
 
 def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_none_cordoned(tmp_path: Path) -> None:
     done = run(tmp_path, [visits("etcd_defragment"), END], inventory([2, 4], returns=True))
-    assert done.calls["2"] == ["procedure_lease", "etcd_defragment"] and done.calls["4"] == ["procedure_lease", "etcd_defragment", *LEAVE], done.output
+    assert done.calls["2"] == ["_procedure_lease", "etcd_defragment"] and done.calls["4"] == ["_procedure_lease", "etcd_defragment", *LEAVE], done.output
     assert_reported(done, [2, 4])
 
 

@@ -56,7 +56,7 @@ def test_every_included_file_exists_and_every_task_file_is_included() -> None:
     """A syntax check follows no dynamic include."""
     targets = {target: path for path in FILES for task in tasks(read(path)) for target in included(path, task)}
     assert {target: path for target, path in targets.items() if not target.is_file()} == {}
-    assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == {ROOT / "playbooks/tasks/site/compared.yml"}, "host_differences reads that one"
+    assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == {ROOT / "playbooks/tasks/site/compared.yml"}, "_host_differences reads that one"
 
 
 def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
@@ -153,7 +153,7 @@ def test_the_name_of_every_play_fits_its_column_of_the_terminal() -> None:
 def test_a_borrower_waits_for_the_processes_of_the_run_whose_name_it_removes_from_the_lease() -> None:
     wait, borrow = read(ROOT / "playbooks/tasks/lease/borrow.yml")
     assert (wait["quorum.kubeadm._run_processes"], wait["loop"]) == ({"run": "{{ plan.lease.takes_over }}"}, "{{ plan.lease.waits_for }}")
-    assert borrow["quorum.kubeadm.procedure_lease"]["state"] == "borrowed"
+    assert borrow["quorum.kubeadm._procedure_lease"]["state"] == "borrowed"
 
 
 @pytest.mark.parametrize(

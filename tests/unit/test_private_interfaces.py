@@ -29,7 +29,7 @@ pytestmark = pytest.mark.interfaces
 # In place of ssh: it prints a module's result, and connects to nothing.
 SSH = """#!/bin/sh\ncat >> sent\necho '{"key": "hunter2"}'\n"""
 HOST = {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3", "ansible_pipelining": True}
-READ_A_SECRET = [{"quorum.kubeadm.adoption_info": {}, "register": "read"}, {"assert": {"that": "read.key | length == 7"}}]
+READ_A_SECRET = [{"quorum.kubeadm._adoption_info": {}, "register": "read"}, {"assert": {"that": "read.key | length == 7"}}]
 IN_DIFF_MODE = """#!/usr/bin/python
 from ansible.module_utils.basic import AnsibleModule
 module = AnsibleModule({})

@@ -1,7 +1,7 @@
 ---
 # What kubeadm wrote on the nodes of a living cluster, beside what it would write now; plugin_utils/_drift/drift.py makes differences of it.
 - name: Compare kubeadm's files with the inventory
-  quorum.kubeadm.kubeadm_files:
+  quorum.kubeadm._kubeadm_files:
     cluster_configuration: "{{ __drift_node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
     init_configuration: "{{ __drift_node.init_configuration }}"
     kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"

@@ -9,7 +9,7 @@
     node: "{{ planned.plan.nodes[inventory_hostname] | default(planned.plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Compare the files with what kubeadm would write from its ConfigMaps
-      quorum.kubeadm.kubeadm_files: &from_config_maps
+      quorum.kubeadm._kubeadm_files: &from_config_maps
         # No ConfigMap has the settings of a dedicated etcd.
         cluster_configuration: "{{ node.cluster_configuration | default(living.cluster.documents.cluster | default('{}', true) | from_yaml) }}"
         kubelet_configuration: "{{ living.cluster.documents.kubelet | default('{}', true) | from_yaml }}"
@@ -26,7 +26,7 @@
   any_errors_fatal: true
   tasks:
     - name: Compare the primary's files if --limit excludes the other control planes
-      quorum.kubeadm.kubeadm_files: *from_config_maps
+      quorum.kubeadm._kubeadm_files: *from_config_maps
       vars:
         node: "{{ planned.plan.nodes[planned.plan.primary] }}"
       delegate_to: "{{ planned.plan.primary }}"
@@ -37,7 +37,8 @@
       register: primary_files
 
     - name: Check that the run preserves all settings
-      quorum.kubeadm.cluster_preservation:
+      quorum.kubeadm._plan:
+        step: preservation
         before: "{{ preserved_before }}"
         cluster: "{{ living.cluster | default(omit) }}"
         files_variable: stored_files

@@ -13,7 +13,8 @@
   when: plan.initialise and plan.restore is none and inventory_hostname == plan.primary and kubeadm_init_authority is not defined
 
 - name: Create or read etcd's CA
-  quorum.kubeadm.etcd_authority:
+  quorum.kubeadm._authority_keys:
+    step: etcd
     cluster_configuration: "{{ (plan.initialise and plan.restore is none) | ternary(plan.kubeadm.cluster_configuration, omit) }}"
     staged: "{{ plan.initialise and plan.restore is not none }}"
   delegate_to: "{{ plan.etcd.authority }}"
@@ -30,7 +31,8 @@
   run_once: true
 
 - name: Install etcd's CA
-  quorum.kubeadm.etcd_authority:
+  quorum.kubeadm._authority_keys:
+    step: etcd
     authority: "{{ etcd_ca.authority }}"
   when: inventory_hostname in plan.etcd.joining | map(attribute='host') and not ansible_check_mode
 

@@ -11,7 +11,7 @@
   run_once: true
 
 - name: Acquire the Lease
-  quorum.kubeadm.procedure_lease:
+  quorum.kubeadm._procedure_lease:
     state: borrowed
     run: "{{ plan.lease.run }}"
     # The plan has passed, so this holder is dead.

@@ -13,7 +13,8 @@
   failed_when: false
 
 - name: Choose the next wave
-  quorum.kubeadm.cluster_wave:
+  quorum.kubeadm._waves:
+    step: next
     hosts: "{{ ansible_play_batch }}"
     drain: "{{ plan.drains and not visit_keeps_pods | default(false) }}"
     serving: "{{ __wave_forwarded.serving | default(omit) }}"

@@ -2,7 +2,7 @@
 # Ends a run that has the Lease, and has failed before its first visit. `__first_failures` say why.
 # A run that has changed nothing keeps no other procedure out.
 - name: Release the Lease
-  quorum.kubeadm.procedure_lease:
+  quorum.kubeadm._procedure_lease:
     state: "{{ plan.lease.left | ternary('marked', 'free') }}"
     run: "{{ plan.lease.run }}"
     takes_over: "{{ plan.lease.takes_over }}"

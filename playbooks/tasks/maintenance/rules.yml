@@ -32,7 +32,7 @@
       run_once: true
 
     - name: Acquire the Lease
-      quorum.kubeadm.procedure_lease:
+      quorum.kubeadm._procedure_lease:
         options: "{{ planned.options | default(omit) }}"
         run: "{{ plan.lease.run }}"
         takes_over: "{{ plan.lease.takes_over }}"

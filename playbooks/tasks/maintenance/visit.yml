@@ -40,7 +40,7 @@
       when: not query('quorum.kubeadm.lost_connections')
       block:
         - name: Record the step in the Lease
-          quorum.kubeadm.procedure_lease:
+          quorum.kubeadm._procedure_lease:
             run: "{{ plan.lease.run }}"
             procedure: "{{ procedure }}"
             step: enters {{ visit.name }}

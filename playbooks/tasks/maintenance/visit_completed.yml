@@ -1,7 +1,7 @@
 ---
 # Before the hook, whose failure is no reason to reboot the node again.
 - name: Record in the Lease that the host is done
-  quorum.kubeadm.procedure_lease:
+  quorum.kubeadm._procedure_lease:
     run: "{{ plan.lease.run }}"
     procedure: "{{ procedure }}"
     step: "{{ planned.rules.completing_step }}{{ inventory_hostname }}"

@@ -4,7 +4,8 @@
   any_errors_fatal: false
   block:
     - name: Wait until the gates hold
-      quorum.kubeadm.wave_check:
+      quorum.kubeadm._waves:
+        step: gates
         moment: "{{ wave_moment }}"
         hosts: "{{ wave_hosts if wave_moment in ['before', 'after'] else [] }}"
         completes: "{{ wave_completes | default(true) }}"

@@ -7,7 +7,8 @@
          + (cluster_etcd_topology | default('') is string and cluster_etcd_topology | default('') | trim | lower == 'dedicated') | ternary(['etcd'], []) }}
   block:
     - name: Gather facts about the hosts
-      quorum.kubeadm.cluster_host_info:
+      quorum.kubeadm._plan:
+        step: look
       # An inventory may have a group etcd that is not ours to connect to.
       when: "'etcd' not in group_names or __look_host.is_ours"
       vars:
@@ -17,7 +18,8 @@
       register: found
 
     - name: Gather facts about control planes and proxies outside --limit
-      quorum.kubeadm.cluster_host_info:
+      quorum.kubeadm._plan:
+        step: look
       # The control planes, to find one that lets others join; the proxies and etcd hosts, to know how they reach each other.
       loop: "{{ __look_groups | select('in', groups) | map('extract', groups) | flatten | unique | difference(ansible_play_hosts_all) }}"
       delegate_to: "{{ item }}"
@@ -49,7 +51,8 @@
       register: living
 
     - name: Plan the run
-      quorum.kubeadm.cluster_plan:
+      quorum.kubeadm._plan:
+        step: make
         procedure: "{{ procedure }}"
         found_elsewhere: "{{ elsewhere.results }}"
         cluster: "{{ living.cluster | default(omit) }}"

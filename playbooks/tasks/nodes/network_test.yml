@@ -29,7 +29,8 @@
       register: tested_vrrp
 
     - name: Report blocked traffic
-      quorum.kubeadm.network_report:
+      quorum.kubeadm._plan:
+        step: network
         variables: [tested_ports, tested_vrrp]
         on_failure: "{{ plan.inputs.port_test }}"
       run_once: true

@@ -1,7 +1,8 @@
 ---
 - name: Test the packages of the bundle
-  quorum.kubeadm.bundle_packages:
-    path: "{{ planned.plan.repository_tests[inventory_hostname].bundle }}"
+  quorum.kubeadm._host_packages:
+    repositories: false
+    bundle: "{{ planned.plan.repository_tests[inventory_hostname].bundle }}"
     packages: "{{ planned.plan.repository_tests[inventory_hostname].packages }}"
     system: "{{ found.node.system }}"
   check_mode: true
@@ -29,7 +30,8 @@
   register: tested_repositories
 
 - name: Report the repositories that cannot be reached
-  quorum.kubeadm.network_report:
+  quorum.kubeadm._plan:
+    step: network
     variables: [tested_repositories]
     on_failure: "{{ planned.plan.inputs.port_test }}"
   run_once: true

@@ -1,7 +1,8 @@
 ---
 # In a file of its own, since a skipped task would replace the plan too.
 - name: Plan the run with its drains
-  quorum.kubeadm.cluster_plan:
+  quorum.kubeadm._plan:
+    step: make
     procedure: reconfigure
     found_elsewhere: "{{ elsewhere.results }}"
     cluster: "{{ living.cluster }}"

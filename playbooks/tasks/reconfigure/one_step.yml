@@ -20,7 +20,8 @@
       ansible.builtin.import_tasks: ../drift/own_files.yml
 
     - name: Determine the changes
-      quorum.kubeadm.cluster_reconfiguration:
+      quorum.kubeadm._plan:
+        step: reconfiguration
         plan: "{{ plan }}"
         cluster: "{{ living.cluster }}"
       run_once: true
@@ -32,7 +33,8 @@
       when: changes.drained | length > 0
 
     - name: Check that no setting is removed that stored data or authentication needs
-      quorum.kubeadm.cluster_preservation:
+      quorum.kubeadm._plan:
+        step: preservation
         before: reconfigure
         plan: "{{ plan }}"
         cluster: "{{ living.cluster }}"

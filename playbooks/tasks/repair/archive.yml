@@ -1,6 +1,7 @@
 ---
 - name: Open the archive
-  quorum.kubeadm.repair_archive:
+  quorum.kubeadm._repair_round:
+    step: archive
     path: "{{ __archive_wanted.path }}"
     files: "{{ __archive_wanted.files }}"
     cas: "{{ __archive_wanted.cas }}"

@@ -1,6 +1,7 @@
 ---
 - name: Power the workers off
-  quorum.kubeadm.repair_power_off:
+  quorum.kubeadm._repair_round:
+    step: power_off
     hosts: "{{ step.power_off }}"
   when: step.power_off | length > 0
 

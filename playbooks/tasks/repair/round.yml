@@ -10,7 +10,8 @@
   register: __encrypted
 
 - name: Diagnose the cluster
-  quorum.kubeadm.cluster_repair:
+  quorum.kubeadm._repair_round:
+    step: diagnose
   run_once: true
   register: __round
 

@@ -1,5 +1,5 @@
 ---
-# A round that ends the play or fails ends the recursion; cluster_repair limits their number. The loop keeps it shallow.
+# A round that ends the play or fails ends the recursion; _repair_round:diagnose limits their number. The loop keeps it shallow.
 - name: Run some rounds
   ansible.builtin.include_tasks: round.yml
   loop: [1, 2, 3, 4]

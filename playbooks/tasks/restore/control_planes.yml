@@ -5,7 +5,7 @@
     __restore_holder: "{{ (plan.etcd.joining | map(attribute='host') | list + [plan.primary]) | first }}"
     __restore_staged: "{{ hostvars[__restore_holder].__restore_prepared }}"
   module_defaults:
-    quorum.kubeadm.kubeadm_restore:
+    quorum.kubeadm._kubeadm_restore:
       archive: "{{ (plan.restore.host | length > 0) | ternary(omit, plan.restore.path) }}"
       identity: "{{ plan.words.restore_identity | default(omit, true) }}"
       path: "{{ (plan.restore.host | length > 0) | ternary(plan.restore.path, omit) }}"
@@ -15,7 +15,7 @@
       run: "{{ plan.lease.run }}"
   block:
     - name: Restore the snapshot into a staging directory
-      quorum.kubeadm.kubeadm_restore:
+      quorum.kubeadm._kubeadm_restore:
         phase: prepared
         bump: "{{ plan.restore.bump }}"
       # With a dedicated etcd, the primary gets the keys and the first etcd host the data.
@@ -23,7 +23,7 @@
       register: __restore_prepared
 
     - name: Run kubeadm's checks before anything is stopped
-      quorum.kubeadm.kubeadm_restore:
+      quorum.kubeadm._kubeadm_restore:
         phase: checked
         role: "{{ 'first' if inventory_hostname == plan.primary else node.control_plane | ternary('joining', 'etcd') }}"
         patches: "{{ node.patches }}"
@@ -74,7 +74,7 @@
       ansible.builtin.import_tasks: ../nodes/control_plane_files.yml
 
     - name: Restore the first control plane
-      quorum.kubeadm.kubeadm_restore:
+      quorum.kubeadm._kubeadm_restore:
         phase: started
         provider_ids: "{{ plan.restore_provider_ids | default(omit) }}"
         etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"

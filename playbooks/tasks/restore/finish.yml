@@ -14,7 +14,7 @@
   when: hostvars[plan.primary].__restore_read.trust.retired | default('') | length > 0
 
 - name: Check that every API server serves the snapshot's data
-  quorum.kubeadm.kubeadm_restore:
+  quorum.kubeadm._kubeadm_restore:
     phase: verified
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"

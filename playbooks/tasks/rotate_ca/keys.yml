@@ -1,6 +1,7 @@
 ---
 - name: Create or read the new keys
-  quorum.kubeadm.rotation_keys:
+  quorum.kubeadm._authority_keys:
+    step: rotation
     names: "{{ (rotation.record is none) | ternary(rotation.names, []) }}"
     revert: "{{ rotation.reverted }}"
     at_once: "{{ rotation.step == 'revive' }}"

@@ -1,7 +1,8 @@
 ---
 # One host makes the stage `rotation_stage`. Also called for a node that an earlier run has left out of service.
 - name: Issue a client certificate for the worker's kubelet
-  quorum.kubeadm.rotation_keys:
+  quorum.kubeadm._authority_keys:
+    step: rotation
     node: "{{ node.name }}"
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ plan.nodes[rotation.source].init_configuration }}"

@@ -7,7 +7,7 @@
       block:
         # Fails where another run has taken the Lease.
         - name: Record the step in the Lease
-          quorum.kubeadm.procedure_lease:
+          quorum.kubeadm._procedure_lease:
             run: "{{ plan.lease.run }}"
             procedure: "{{ procedure }}"
             step: "{{ step }}"

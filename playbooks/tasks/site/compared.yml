@@ -1,5 +1,5 @@
 ---
-# What the plays of site.yml do on each host, for host_differences. A host on which none of it would change anything takes no part in those plays.
+# What the plays of site.yml do on each host, for _host_differences. A host on which none of it would change anything takes no part in those plays.
 - name: Configure network access
   ansible.builtin.import_tasks: access.yml
   when: ways | length > 0 or inventory_hostname in plan.package_managers

@@ -108,7 +108,8 @@
   gather_facts: false
   tasks:
     - name: Print the next steps
-      quorum.kubeadm.cluster_summary:
+      quorum.kubeadm._plan:
+        step: summary
         plan: "{{ planned.plan }}"
       when: planned.plan.closing | length > 0 and not hostvars.localhost.__progress.is_clean | default(false)
       run_once: true

@@ -101,7 +101,8 @@
   ignore_unreachable: true
 
 - name: Evaluate the checks
-  quorum.kubeadm.cluster_verdict:
+  quorum.kubeadm._verdict:
+    step: cluster
     cluster: "{{ living.cluster | default(omit) }}"
     pods: "{{ pods }}"
     extensions: "{{ extensions }}"

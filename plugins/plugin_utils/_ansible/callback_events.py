@@ -43,12 +43,13 @@ def task_of(task: Any) -> Task:
     """A task, named without its role and without the prefix of its file, as in `Enter | Drain the node`."""
     # Most modules of the collection resolve to the same action plugin.
     action = task.action if str(task.action).startswith("quorum.kubeadm.") else task.resolved_action or task.action
-    return Task(re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action)), str(action), task.run_once is True)
+    name = re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action))
+    return Task(name, str(action), task.run_once is True, str(task.args.get("step", "")))
 
 
 def begins_wave(task: Any) -> bool:
     """Whether a task is the first of a wave or of a round of a repair, which is a phase of its own within its batch."""
-    return task.action in ("quorum.kubeadm.cluster_wave", "quorum.kubeadm.cluster_repair")
+    return task_of(task).runs("_waves:next", "_repair_round:diagnose")
 
 
 def outcome_of(result: Any, status: Status, ignored: bool = False) -> Outcome:

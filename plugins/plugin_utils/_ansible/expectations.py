@@ -101,7 +101,7 @@ class Evaluation:
             return self._ask(call)
         prediction = PREDICTIONS.get(module)
         arguments = dict(call.arguments)
-        if module not in ("kubeadm_files", *SEPARATE) and (prediction is None or not set(arguments) <= set(prediction.options)):
+        if module not in ("_kubeadm_files", *SEPARATE) and (prediction is None or not set(arguments) <= set(prediction.options)):
             raise Unpredictable(call.task)
         if prediction and module in OFFERS:
             try:

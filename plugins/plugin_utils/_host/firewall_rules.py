@@ -54,7 +54,7 @@ class Place(TypedDict):
 
 
 class PlannedFirewall(TypedDict):
-    """What the firewalls let in; see RETURN of the module cluster_plan."""
+    """What the firewalls let in; see docs/development/plan.md."""
 
     peers: dict[str, list[str]]
     openings: dict[str, list[Opening]]

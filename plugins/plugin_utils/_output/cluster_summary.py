@@ -24,7 +24,7 @@ def protection_lines(plan: Mapping[str, Any], in_full: bool) -> list[str]:
 def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = ()) -> list[str]:
     """The lines for a run that has come to its end, so that what was planned is done; one alone where no host had anything to do.
 
-    plan: what `cluster_plan` returned. verify: the command that verifies the cluster. is_as_described: whether no other procedure has anything to apply.
+    plan: what `_plan:make` returned. verify: the command that verifies the cluster. is_as_described: whether no other procedure has anything to apply.
     corrected: the rows that say what the run has corrected.
     """
     inputs = plan["inputs"]

@@ -20,9 +20,7 @@ SHORTEST_QUOTE = 12
 # Actions that only look at variables.
 BOOKKEEPING = ("add_host", "assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact", "validate_argument_spec")
 # Their warnings are about the cluster, whichever control plane has asked it.
-OF_THE_CLUSTER = tuple(
-    f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "_addons", "_admission_rules", "_dns_and_api", "_drill_access")
-)
+OF_THE_CLUSTER = ("apply_manifests", "_plan:admission", "_addons", "_admission_rules", "_dns_and_api", "_drill_access")
 
 
 @dataclass
@@ -138,7 +136,7 @@ class Journal:
     def note(self, kind: Kind, outcome: Outcome, text: str) -> Note:
         """Add a host to the note with this text."""
         host = outcome.machine if outcome.task.once or outcome.status == "unreachable" else outcome.host
-        of_no_host = outcome.task.action in OF_THE_CLUSTER or (outcome.task.once and not outcome.delegate)
+        of_no_host = outcome.task.runs(*OF_THE_CLUSTER) or (outcome.task.once and not outcome.delegate)
         is_general = _on_controller(outcome) or (kind == "warning" and of_no_host and outcome.status != "unreachable")
         if not is_general and (kind == "warning" or (kind == "message" and "\n" not in text)):
             text = _without_host(text, host)

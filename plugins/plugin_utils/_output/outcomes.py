@@ -30,6 +30,12 @@ class Task(NamedTuple):
     action: str = ""
     """The full name, such as ansible.builtin.command."""
     once: bool = False
+    step: str = ""
+    """The option of that name."""
+
+    def runs(self, *names: str) -> bool:
+        """Whether it runs one of these modules of the collection. `_plan:make` names only one step of a module."""
+        return any(f"quorum.kubeadm.{name}" in (self.action, f"{self.action}:{self.step}") for name in names)
 
     def is_builtin(self, *names: str) -> bool:
         """Whether it runs one of these actions of Ansible."""

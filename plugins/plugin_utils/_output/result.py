@@ -44,17 +44,17 @@ class Result:
         """A task has ended on a host."""
         self.journal.record(outcome)
         self.warnings += map(as_text, outcome.result.get("warnings") or ())
-        if outcome.task.action == "quorum.kubeadm.cluster_verdict" and not outcome.result.get("provisional"):
+        if outcome.task.runs("_verdict:cluster") and not outcome.result.get("provisional"):
             self._checks += outcome.result.get("checks", [])
-        if outcome.task.action in ("quorum.kubeadm.cluster_verdict", "quorum.kubeadm.cluster_repair"):
+        if outcome.task.runs("_verdict:cluster", "_repair_round:diagnose"):
             self._causes = outcome.result.get("causes", [])
-        if outcome.task.action == "quorum.kubeadm.procedure_report" and "cost" in outcome.result:
+        if outcome.task.runs("procedure_report") and "cost" in outcome.result:
             self._costs.append(outcome.result["cost"])
-        if outcome.task.action == "quorum.kubeadm.wave_check":
+        if outcome.task.runs("_waves:gates"):
             self._stopped = outcome.result.get("stopped", self._stopped)
-        if outcome.task.action == "quorum.kubeadm.cluster_summary":
+        if outcome.task.runs("_plan:summary"):
             self._corrections += outcome.result.get("corrections", [])
-        if outcome.task.action == "quorum.kubeadm.cluster_admission":
+        if outcome.task.runs("_plan:admission"):
             self._interruptions += outcome.result.get("interruptions", [])
 
     def document(self, status: Status, now: float) -> dict[str, Any]:

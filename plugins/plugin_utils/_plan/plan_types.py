@@ -182,7 +182,7 @@ class JoiningMember(TypedDict):
 
 
 class PlannedEtcd(TypedDict):
-    """Where etcd runs, and what a dedicated one needs; see RETURN of the module cluster_plan."""
+    """Where etcd runs, and what a dedicated one needs; see docs/development/plan.md."""
 
     stacked: bool
     ours: bool
@@ -212,7 +212,7 @@ class Replacement(TypedDict):
 
 
 class Retention(TypedDict):
-    """How many backups are kept; see RETURN of the module cluster_plan."""
+    """How many backups are kept; see docs/development/plan.md."""
 
     archives: int
     snapshots: int
@@ -230,7 +230,7 @@ class Charts(TypedDict):
 
 
 class Plan(TypedDict):
-    """The inputs as they were read, and what follows from them and from what was found; see RETURN of the module cluster_plan."""
+    """The inputs as they were read, and what follows from them and from what was found; see docs/development/plan.md."""
 
     inputs: dict[str, Any]
     endpoint: Endpoint

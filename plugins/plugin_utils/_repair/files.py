@@ -203,7 +203,7 @@ def _common_names(facts: Facts, host: str, name: str) -> list[str]:
 
 
 def wanted_of_archive(facts: Facts, path: str, names: Iterable[str]) -> dict[str, Any]:
-    """The arguments of the action repair_archive."""
+    """The arguments of _repair_round:archive."""
     return {"path": path, "files": sorted(set(names)), "cas": sorted(backups.cluster_cas(facts)), "identity": str(facts.words.get(IDENTITY, ""))}
 
 

@@ -14,7 +14,7 @@
   any_errors_fatal: true
   block:
     - name: Run a temporary listener on the API server's port
-      quorum.kubeadm.balancer_listener:
+      quorum.kubeadm._balancer_listener:
         name: "{{ balancer_test_host }}"
         port: "{{ balancer_test_backend_port }}"
         health_port: "{{ __balancer_test_health_port if balancer_test_check in ['auto', 'reporter'] else 0 }}"
@@ -42,14 +42,15 @@
       when: balancer_test_check | length > 0 and balancer_test_listen and __balancer_test_connects
   always:
     - name: Stop the temporary listener
-      quorum.kubeadm.balancer_listener:
+      quorum.kubeadm._balancer_listener:
         state: absent
       when: balancer_test_listen and balancer_test_host | length > 0
       register: __balancer_test_closed
       changed_when: false
 
 - name: Evaluate the load balancer test
-  quorum.kubeadm.balancer_verdict:
+  quorum.kubeadm._verdict:
+    step: balancer
     name: "{{ balancer_test_name }}"
     port: "{{ balancer_test_port }}"
     backends: "{{ balancer_test_backends }}"

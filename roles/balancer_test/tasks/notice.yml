@@ -14,7 +14,7 @@
   when: __target.name in __reached and __failing | length > 0
   block:
     - name: Notice | Let one listener fail its health check
-      quorum.kubeadm.balancer_listener:
+      quorum.kubeadm._balancer_listener:
         state: unhealthy
         # A load balancer that uses all targets while none is healthy may not have checked yet.
         wait: "{{ [35, balancer_test_wait | int] | min if balancer_test_check in ['auto', 'reporter'] else 0 }}"

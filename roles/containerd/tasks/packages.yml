@@ -5,8 +5,9 @@
   when: not __containerd_outgrows_configuration
 
 - name: Packages | Install the distribution's containerd from the bundle
-  quorum.kubeadm.bundle_packages:
-    path: "{{ containerd_bundle_path }}"
+  quorum.kubeadm._host_packages:
+    repositories: false
+    bundle: "{{ containerd_bundle_path }}"
     packages: [containerd]
     system: "{{ __containerd_node.system }}"
   when: containerd_source == 'distribution' and __containerd_present is falsy and containerd_bundle_path | default('') is truthy

@@ -1,6 +1,7 @@
 ---
 - name: Alerts | Ask Prometheus
-  quorum.kubeadm.drill_alerts:
+  quorum.kubeadm._drill_round:
+    step: alerts
     prometheus: "{{ drill_prometheus }}"
     cluster: "{{ drill_cluster_name }}"
     fault: "{{ drill_fault }}"

@@ -79,7 +79,7 @@
         file: round.yml
         apply:
           module_defaults:
-            quorum.kubeadm.drill_probe:
+            quorum.kubeadm._drill_probe:
               namespace: "{{ __drill_access.namespace }}"
               labels: "{{ drill_labels }}"
       loop: "{{ __drill_rounds }}"
@@ -118,7 +118,8 @@
           become: true
       always:
         - name: Write the report
-          quorum.kubeadm.drill_report:
+          quorum.kubeadm._drill_round:
+            step: report
             directory: "{{ __drill_directory.path | dirname }}"
             configured: "{{ __drill_configured.results }}"
             timings: "{{ drill_timings }}"

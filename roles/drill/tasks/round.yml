@@ -17,7 +17,7 @@
       when: __drill_scene.address_stays
 
     - name: Round | Start the probes
-      quorum.kubeadm.drill_probe:
+      quorum.kubeadm._drill_probe:
         address: "{{ __drill_endpoints[(__drill_scene.probes.index(item) + drill_repeat | int - 1) % __drill_endpoints | length] }}"
         port: "{{ drill_endpoint_port }}"
         server_name: "{{ drill_endpoint_name }}"
@@ -144,7 +144,7 @@
       when: __drill_scene.pods | length > 0
 
     - name: Round | Stop the probes
-      quorum.kubeadm.drill_probe:
+      quorum.kubeadm._drill_probe:
         state: absent
         tail: "{{ drill_tail }}"
       delegate_to: "{{ item }}"
@@ -168,7 +168,8 @@
       when: __drill_problem is not defined
 
     - name: Round | Save the measurements
-      quorum.kubeadm.drill_record:
+      quorum.kubeadm._drill_round:
+        step: record
         path: "{{ __drill_directory.path }}/{{ drill_fault }}-{{ '%02d' | format(drill_repeat | int) }}.json"
         fault: "{{ drill_fault }}"
         repeat: "{{ drill_repeat }}"

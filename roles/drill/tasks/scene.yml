@@ -1,7 +1,8 @@
 ---
 # By what well.yml has just seen.
 - name: Hosts | Select the target host and the probe hosts
-  quorum.kubeadm.drill_scene:
+  quorum.kubeadm._drill_round:
+    step: scene
     fault: "{{ drill_fault }}"
     repeat: "{{ drill_repeat }}"
     looked: "{{ __drill_looked.results }}"

@@ -1,6 +1,6 @@
 ---
 - name: Install | Install nftables
-  quorum.kubeadm.host_packages:
+  quorum.kubeadm._host_packages:
     packages: [nftables]
     system: "{{ firewall_node.system | default({}) }}"
     bundle: "{{ firewall_bundle_path }}"

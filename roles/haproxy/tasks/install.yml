@@ -1,6 +1,6 @@
 ---
 - name: Install | Install HAProxy
-  quorum.kubeadm.host_packages:
+  quorum.kubeadm._host_packages:
     packages: [haproxy]
     system: "{{ haproxy_node.system | default({}) }}"
     bundle: "{{ haproxy_bundle_path }}"

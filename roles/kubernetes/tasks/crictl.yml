@@ -10,7 +10,7 @@
 
 # The repository has one minor version of it, so the latest is the right one.
 - name: Crictl | Install cri-tools
-  quorum.kubeadm.host_packages:
+  quorum.kubeadm._host_packages:
     packages: [cri-tools]
     package_format: "{{ __kubernetes_node.system.packages }}"
     state: latest

@@ -1,7 +1,7 @@
 ---
 # A client whose host does not answer stops nothing.
 - name: Check that no client has seen harm
-  quorum.kubeadm.drill_probe:
+  quorum.kubeadm._drill_probe:
     state: checked
     name: client
     # Its own host may have been rebooted.

@@ -24,7 +24,7 @@
       when: __measured_access.token is not defined
 
     - name: Start the probe if it is not running
-      quorum.kubeadm.drill_probe:
+      quorum.kubeadm._drill_probe:
         name: client
         continued: true
         restart: "{{ measured_restart }}"

@@ -25,7 +25,7 @@
       when: __measured_access.token is not defined or __measured_access.services_problem | length > 0
 
     - name: Start the probes
-      quorum.kubeadm.drill_probe:
+      quorum.kubeadm._drill_probe:
         name: client
         address: "{{ item.value }}"
         port: "{{ measured_endpoint_port }}"

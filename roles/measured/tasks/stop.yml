@@ -7,7 +7,7 @@
         __measured_end: "{{ now().timestamp() + measured_tail | float }}"
 
     - name: Stop the probes
-      quorum.kubeadm.drill_probe:
+      quorum.kubeadm._drill_probe:
         state: absent
         name: client
         tail: "{{ [0, __measured_end - now().timestamp()] | max }}"

@@ -18,7 +18,7 @@
   when: __port_forwarder_stopped | length > 0
   block:
     - name: Install nftables
-      quorum.kubeadm.host_packages:
+      quorum.kubeadm._host_packages:
         packages: [nftables]
         system: "{{ port_forwarder_node.system | default({}) }}"
         bundle: "{{ port_forwarder_bundle_path }}"

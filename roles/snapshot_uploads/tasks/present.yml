@@ -17,7 +17,7 @@
   check_mode: false
 
 - name: Present | Install age and rclone
-  quorum.kubeadm.host_packages:
+  quorum.kubeadm._host_packages:
     packages: "{{ __snapshot_uploads_packages }}"
     system: "{{ snapshot_uploads_node.system | default({}) }}"
     bundle: "{{ snapshot_uploads_bundle_path }}"

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts impor
 
 
 def gathered(plan: Mapping[str, Any], cluster: Mapping[str, Any], variables: Mapping[str, Any], of_host: Callable[[str], tuple[Any, Any]]) -> Facts:
-    """`of_host` returns a host's results of cluster_host_info and closed_ports."""
+    """`of_host` returns a host's results of _plan:look and closed_ports."""
     run, own = set(variables.get("ansible_play_hosts_all", ())), this_run()
     hosts = {one["host"]: Machine(**one)._replace(in_run=one["host"] in run) for one in plan.get("repair", {}).get("hosts", ())}
     results = {host: of_host(host) for host in hosts if host in variables["hostvars"]}

@@ -48,7 +48,7 @@ class Evidence(NamedTuple):
     """What `pod_probe` returned; None when it was not run."""
     now: datetime
     balancer: Mapping[str, Any] | None = None
-    """What `balancer_verdict` returned; None where no load balancer is tested."""
+    """What `_verdict:balancer` returned; None where no load balancer is tested."""
     drift: Drift = Drift([], {})
     kubelets: ByHost = MappingProxyType({})
     """What `tls_probe` returned of the port of each host's kubelet, where that requests its certificate from the cluster."""

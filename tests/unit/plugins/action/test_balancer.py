@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action import balancer_listener, balancer_verdict
+from ansible_collections.quorum.kubeadm.plugins.action import _balancer_listener
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify import balancer_action
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
@@ -29,7 +30,7 @@ def registered(name: str) -> dict[str, Any]:
 def judge(hostvars: dict[str, Any], **arguments: Any) -> dict[str, Any]:
     """Run the action as the role does, and return its result."""
     common = {"name": "api.example.org", "backends": BACKENDS, "subject": "cluster_endpoint_address", "listening": True, "hosts": list(hostvars)}
-    return run_action(balancer_verdict, {**common, **VARIABLES, **arguments}, {"hostvars": hostvars})
+    return run_action(balancer_action, {**common, **VARIABLES, **arguments}, {"hostvars": hostvars})
 
 
 def test_a_load_balancer_that_works(printed: list[str]) -> None:
@@ -95,7 +96,7 @@ def test_the_listener_gets_a_certificate_of_its_own(state: str) -> None:
         sent.update(module_args)
         return {"module": module_name}
 
-    assert run_action(balancer_listener, {"state": state, "name": "cp1"}, _execute_module=execute) == {"module": "quorum.kubeadm.balancer_listener"}
+    assert run_action(_balancer_listener, {"state": state, "name": "cp1"}, _execute_module=execute) == {"module": "quorum.kubeadm._balancer_listener"}
     assert ("_certificate" in sent) is (state == "present")
     if state == "present":
         certificate = x509.load_pem_x509_certificate(sent["_certificate"].encode())

@@ -18,11 +18,11 @@ from types import SimpleNamespace
 import pytest
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorum.kubeadm.plugins.action import bundle_packages, host_packages
+from ansible_collections.quorum.kubeadm.plugins.action import _host_packages
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.local_repository import LocalDnf, Unresolvable
-from ansible_collections.quorum.kubeadm.plugins.modules import bundle_packages as module
+from ansible_collections.quorum.kubeadm.plugins.modules import _host_packages as module
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.packages import fetching, systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import all_packages
@@ -96,8 +96,9 @@ def a_host(made, tmp_path, monkeypatch):
 
         if library:
             (tmp_path / "var/lib/dpkg/status").write_text(CONTROL.format("library", library) + "Status: install ok installed\n")
+        arguments = {"repositories": False, "bundle": bundle, "packages": [package], "system": DEBIAN}
         stubs = {"_execute_module": execute, "_make_tmp_path": lambda: str(tmp_path / "sent"), "_transfer_file": shutil.copy}
-        done = run_action(bundle_packages, {"path": bundle, "packages": [package], "system": DEBIAN}, check_mode=check_mode, **stubs)
+        done = run_action(_host_packages, arguments, check_mode=check_mode, **stubs)
         return done, sorted(os.listdir(tmp_path / "sent"))
 
     return install
@@ -150,7 +151,7 @@ def test_a_damaged_package_is_found_in_check_mode(made, install, tmp_path):
 @pytest.mark.parametrize(("version", "advice"), [("12", "lacks age for debian-12"), ("13", "has no packages for debian-13")])
 def test_what_the_bundle_lacks_is_left_to_the_repositories(made, version, advice):
     arguments = {"packages": ["age"], "bundle": made.bundle, "system": {**DEBIAN, "version_id": version}}
-    said = run_action(host_packages, arguments, _execute_module=lambda module_name, **_more: {"failed": True, "msg": module_name})["msg"]
+    said = run_action(_host_packages, arguments, _execute_module=lambda module_name, **_more: {"failed": True, "msg": module_name})["msg"]
     assert said.startswith("quorum.kubeadm._apt_packages") and advice in said
 
 

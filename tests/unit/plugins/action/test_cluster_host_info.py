@@ -15,8 +15,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
-from ansible_collections.quorum.kubeadm.plugins.action.cluster_host_info import ActionModule
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.look_action import ActionModule
 
 from .conftest import run_action
 from ..plugin_utils.test_cluster_questions import NOTHING
@@ -70,7 +70,7 @@ def test_a_kubeadm_that_an_earlier_run_has_left_is_named_and_waited_for(host: st
         sent.append(module_args.get("patience", 0))
         return {"node": {"busy": [] if sent[-1] else ["4711 (kubeadm join --config /dev/stdin)"], "clock": time.time()}}
 
-    answer = run_action(cluster_host_info, {}, {"inventory_hostname": "cp1"}, _execute_module=execute, _task=MagicMock(args={}, delegate_to=host, async_val=0))
+    answer = run_action(look_action, {}, {"inventory_hostname": "cp1"}, _execute_module=execute, _task=MagicMock(args={}, delegate_to=host, async_val=0))
     assert answer["node"]["busy"] == [] and sent == [0, 600]
     assert printed == [
         f"{host}: kubeadm from an earlier run is still running. Waiting at most 600 seconds: 4711 (kubeadm join --config /dev/stdin)"
@@ -79,12 +79,12 @@ def test_a_kubeadm_that_an_earlier_run_has_left_is_named_and_waited_for(host: st
 
 @pytest.mark.parametrize(("procedure", "drains"), [("reboot", True), ("upgrade", True), ("remove_node", True), ("site", False), ("", False)])
 def test_whether_the_procedure_drains_is_told_also_of_an_unreachable_host(procedure: str, drains: bool) -> None:
-    answer = run_action(cluster_host_info, {}, {"procedure": procedure}, _execute_module=lambda **_arguments: {"problem": "timed out"})
+    answer = run_action(look_action, {}, {"procedure": procedure}, _execute_module=lambda **_arguments: {"problem": "timed out"})
     assert answer["drains"] is drains
 
 
 def test_a_dead_host_is_a_fact_also_where_a_strategy_replaces_execute_module() -> None:
     """As Mitogen does."""
     dead = MagicMock(side_effect=AnsibleConnectionFailure("Connection timed out"))
-    answer = run_action(cluster_host_info, {}, {}, _execute_module=dead, _low_level_execute_command=dead)
+    answer = run_action(look_action, {}, {}, _execute_module=dead, _low_level_execute_command=dead)
     assert answer["problem"] == "Connection timed out"

@@ -28,7 +28,8 @@ PLAYBOOK = """
     cluster_kube_proxy_config: {mode: "{{ 'nf' ~ 'tables' }}"}
   tasks:
     - name: Plan the cluster
-      quorum.kubeadm.cluster_plan:
+      quorum.kubeadm._plan:
+        step: make
         procedure: site
         found_elsewhere: "{{ found_elsewhere | default([]) }}"
       run_once: true

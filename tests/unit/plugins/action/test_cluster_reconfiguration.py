@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import reconfiguration_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
 
@@ -21,7 +21,7 @@ PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1"}
 def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch, needs_drain: bool = False) -> dict[str, Any]:
     monkeypatch.setattr(drift_action, "compared", lambda arguments, task_vars: drift)
     hostvars = {"cp1": {}, "w1": {"kubeadm_files": {"files": [], "needs_drain": needs_drain}}}
-    result: dict[str, Any] = run_action(cluster_reconfiguration, {"plan": PLAN}, {"hostvars": hostvars})
+    result: dict[str, Any] = run_action(reconfiguration_action, {"plan": PLAN}, {"hostvars": hostvars})
     return result
 
 

@@ -42,7 +42,7 @@ PLAN: dict[str, Any] = {
     ids=["a host", "a file", "a vault", "check mode"],
 )
 def test_the_last_line(tmp_path: Path, options: list[str], line: str) -> None:
-    task = {"name": "Say what was done", "quorum.kubeadm.cluster_summary": {"plan": PLAN}, "run_once": True}
+    task = {"name": "Say what was done", "quorum.kubeadm._plan": {"step": "summary", "plan": PLAN}, "run_once": True}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"name": "End", "hosts": "all", "gather_facts": False, "tasks": [task]}]), encoding="utf-8")
     (tmp_path / "hosts").write_text("cp1\n", encoding="utf-8")
     done = run_in(tmp_path, "ansible-playbook", "play.yml", *options)

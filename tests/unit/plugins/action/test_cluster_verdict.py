@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify import verdict_action
 
 from .conftest import run_action
 
@@ -75,7 +75,7 @@ PODS: dict[str, Any] = {
 
 def judge(registered: dict[str, Any], **arguments: Any) -> dict[str, Any]:
     """Run the action as the playbook does, and return its result."""
-    return run_action(cluster_verdict, {"plan": PLAN, "cluster": CLUSTER, "pods": PODS, **arguments}, {"hostvars": {"cp1": registered, "other": {}}})
+    return run_action(verdict_action, {"plan": PLAN, "cluster": CLUSTER, "pods": PODS, **arguments}, {"hostvars": {"cp1": registered, "other": {}}})
 
 
 def test_a_healthy_cluster_passes(printed: list[str]) -> None:
@@ -125,7 +125,7 @@ def test_the_variables_can_have_other_names() -> None:
 
 
 @pytest.mark.parametrize("how", ["failed", "unreachable"])
-@pytest.mark.parametrize(("option", "subject"), cluster_verdict.SUBJECTS.items())
+@pytest.mark.parametrize(("option", "subject"), verdict_action.SUBJECTS.items())
 def test_a_task_that_failed_is_a_line_among_the_others(printed, option, subject, how):
     assert judge(REGISTERED, **{option: {how: True, "msg": "broken"}})["failed"]
     assert [line for line in printed if line.startswith("✗")] == [f"✗ Everything could be inspected: {subject}: broken"]

@@ -1,13 +1,13 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the action cluster_wave asks a control plane, and when."""
+"""What the choice of a wave asks a control plane, and when."""
 
 from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_wave
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import wave_action
 
 from .conftest import run_action
 
@@ -25,7 +25,7 @@ def choose(*, limit=3, allowed=None, drains=True, **words):
         "walk": {"visits": {"at_once": limit}, "waves": {"groups": [["w0"], ["w1", "w2", "w3"], ["w4"]], "out": ["w0"], "apart": []}},
         "hostvars": {"localhost": {"__progress": {"allowed": allowed}}},
     }
-    return run_action(cluster_wave, {"hosts": ["w1", "w2", "w3"], "drain": drains}, variables, _execute_module=answer), asked
+    return run_action(wave_action, {"hosts": ["w1", "w2", "w3"], "drain": drains}, variables, _execute_module=answer), asked
 
 
 @pytest.mark.parametrize("drains", [True, False])
@@ -47,4 +47,4 @@ def test_nothing_is_read_for_one_node_or_if_no_pod_is_interrupted(given, hosts):
 def test_a_wave_leaves_half_of_the_nodes_that_serve_a_forwarded_port(serving, hosts):
     visits = {host: {"name": host, "forwarders": ["cp1"]} for host in "abcd"}
     variables = {"planned": {"plan": {"visits": visits}}, "walk": {"visits": {"at_once": 4}}, "hostvars": {"localhost": {}}}
-    assert run_action(cluster_wave, {"hosts": list(visits), "serving": serving}, variables)["hosts"] == list(hosts)
+    assert run_action(wave_action, {"hosts": list(visits), "serving": serving}, variables)["hosts"] == list(hosts)

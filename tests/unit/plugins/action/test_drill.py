@@ -14,7 +14,7 @@ from types import ModuleType
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action import drill_record, drill_report, drill_scene
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action, scene_action
 
 from .conftest import run_action
 
@@ -35,7 +35,7 @@ def test_a_scene_that_may_not_begin_fails() -> None:
     look = {"holds_vip": True, "worth": 0, "haproxy": {"active": True, "backends": []}, "keepalived": {"active": True}}
     nodes = {"cp1": {"name": "cp1", "control_plane": True}, "w1": {"name": "w1", "control_plane": False}}
     looked = [{"item": "cp1", "proxy": look}, {"item": "cp2", "msg": "unreachable"}]
-    result = run(drill_scene, fault="haproxy_killed", looked=looked, nodes=nodes, proxies=["cp1"])
+    result = run(scene_action, fault="haproxy_killed", looked=looked, nodes=nodes, proxies=["cp1"])
     assert result["failed"]
     assert result["msg"] == "cp1 sees 0 of 1 API servers"
     assert (result["scene"]["target"], result["scene"]["probes"]) == ("cp1", ["w1"])
@@ -45,7 +45,7 @@ def test_a_round_is_kept_whole(directory: Path) -> None:
     kept = json.loads((ROUNDS / "active_router_frozen-01.json").read_text())
     text = "\n".join(json.dumps(record) for record in kept["records"]["w1"])
     result = run(
-        drill_record,
+        record_action,
         path=str(directory / "rounds" / "active_router_frozen-02.json"),
         fault="active_router_frozen",
         repeat=2,
@@ -62,7 +62,7 @@ def test_a_round_is_kept_whole(directory: Path) -> None:
 
 def test_the_report_fails_with_what_did_not_hold(directory: Path) -> None:
     configured = [{"item": "cp1", "timings": {"priority": 200, "announce_again": 1000}}, {"item": "cp2", "timings": {"priority": 150, "announce_again": 1000}}]
-    result = run(drill_report, directory=str(directory), configured=configured, cluster="api.lab.test:16443")
+    result = run(report_action, directory=str(directory), configured=configured, cluster="api.lab.test:16443")
     assert result["failed"]
     assert result["msg"] == "VRRP alone blocked: an outage of 2.09 s is more than 1 s"
     assert [(row["fault"], row["held"], row["computed"]) for row in result["faults"]] == [("active_router_frozen", True, 0.392), ("vrrp_blocked", False, None)]
@@ -70,7 +70,7 @@ def test_the_report_fails_with_what_did_not_hold(directory: Path) -> None:
 
 
 def test_a_wider_budget_holds(directory: Path) -> None:
-    result = run(drill_report, directory=str(directory), budget=3.0, timings={"announce_again": 0})
+    result = run(report_action, directory=str(directory), budget=3.0, timings={"announce_again": 0})
     assert (result["failed"], result["msg"]) == (False, "every fault held its budget")
     assert [row["computed"] for row in result["faults"]] == [0.397, 0.05]
 
@@ -80,7 +80,7 @@ def test_a_starved_client_speaks_against_the_figures_everywhere(directory: Path)
     kept = json.loads(path.read_text())
     kept["figures"]["w1"]["late"] = 0.46
     path.write_text(json.dumps(kept))
-    run(drill_report, directory=str(directory))
+    run(report_action, directory=str(directory))
     doubt = json.loads((directory / "drill.json").read_text())["doubt"]
     assert doubt.startswith("In 1 of 2 rounds")
     assert doubt in (directory / "drill.html").read_text()
@@ -94,7 +94,7 @@ ENDED = ["ended", 42.185]
 def report_of_slow_disk(directory: Path, routers: list[Any], stalls: list[Any]) -> dict[str, Any]:
     (directory / "rounds").mkdir()
     run(
-        drill_record,
+        record_action,
         path=str(directory / "rounds" / "etcd_disk_slow-01.json"),
         fault="etcd_disk_slow",
         scene={"active_router": "cp2", "target": "cp1"},
@@ -103,7 +103,7 @@ def report_of_slow_disk(directory: Path, routers: list[Any], stalls: list[Any]) 
         load=[ENDED],
         stalls=stalls,
     )
-    return run(drill_report, directory=str(directory))
+    return run(report_action, directory=str(directory))
 
 
 @pytest.mark.parametrize(
@@ -131,7 +131,7 @@ def test_an_explanation_needs_a_move_and_a_measurement(tmp_path: Path, routers: 
 
 
 def test_nothing_measured_is_a_failure(tmp_path: Path) -> None:
-    result = run(drill_report, directory=str(tmp_path))
+    result = run(report_action, directory=str(tmp_path))
     assert (result["failed"], result["msg"]) == (True, "no round was measured")
 
 
@@ -149,7 +149,7 @@ class Page(html.parser.HTMLParser):
 
 
 def test_the_page_needs_nothing_else_and_shows_every_fault(directory: Path) -> None:
-    run(drill_report, directory=str(directory), cluster="<api>")
+    run(report_action, directory=str(directory), cluster="<api>")
     text = (directory / "drill.html").read_text()
     page = Page()
     page.feed(text)

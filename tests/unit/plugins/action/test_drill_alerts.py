@@ -10,7 +10,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action import drill_report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import report_action
 from ansible_collections.quorum.kubeadm.plugins.filter.drill_rounds import drill_rounds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
@@ -71,7 +71,7 @@ def test_a_silent_alert_fails_the_drill(tmp_path, printed):
     alerts = drill_alerts.watch(prometheus(), Expectation(frozenset({PROXY, HOST})), dict(kept["events"]), 0)
     (tmp_path / "rounds").mkdir()
     (tmp_path / "rounds/1.json").write_text(json.dumps({**kept, "alerts": alerts}))
-    result = run_action(drill_report, {"directory": str(tmp_path), "budget": 5})
+    result = run_action(report_action, {"directory": str(tmp_path), "budget": 5})
     assert (result["failed"], result["msg"]) == (True, f"HAProxy hung on the active router: {HOST} did not fire")
     assert result["faults"][0]["alerts"][1:] == kept["alerts"]
     assert f"{HOST}   never" in "\n".join(printed)

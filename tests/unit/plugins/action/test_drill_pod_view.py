@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.action import drill_record, drill_report, drill_scene
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action, scene_action
 from ansible_collections.quorum.kubeadm.plugins.filter.drill_rounds import drill_rounds
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import workloads
@@ -32,7 +32,7 @@ OFF = "worker_powered_off"
 
 def scene(fault, **more):
     given = {"fault": fault, "looked": [{"item": "cp2", "proxy": PROXY}], "nodes": NODES, "proxies": ["cp2"], "etcd_leader": "cp1"}
-    return run_action(drill_scene, {**given, **more})["scene"]
+    return run_action(scene_action, {**given, **more})["scene"]
 
 
 def lines(records):
@@ -46,8 +46,8 @@ def results(alarms=QUIET, without=""):
 def report(directory, fault, pods, mode="auto", events=SEEN["events"], **more):
     (directory / "rounds").mkdir()
     given = {"fault": fault, "scene": scene(fault, pod_view=mode, node_loss_budget=10), "events": events, "pods": pods}
-    run_action(drill_record, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": lines([READ, *SEEN["probe"]])}]})
-    return run_action(drill_report, {"directory": str(directory), "node_loss_budget": 10, **more})
+    run_action(record_action, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": lines([READ, *SEEN["probe"]])}]})
+    return run_action(report_action, {"directory": str(directory), "node_loss_budget": 10, **more})
 
 
 @pytest.mark.parametrize(("records", "problem"), [(SEEN["probe"], "no request was answered"), ([READ, ["k", []], ["z", 0]], "no write was acknowledged")])

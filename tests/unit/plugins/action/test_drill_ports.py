@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action import drill_record, drill_report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import beside, table
 
 from .conftest import run_action
@@ -25,8 +25,8 @@ def report(directory, disturbed, fault="worker_powered_off", api=()):
         records.append(["f0", number / 10, number / 10 + seconds, why])
     (directory / "rounds").mkdir()
     given = {"fault": fault, "scene": {}, "events": [["begin", 2], ["end", 5]], "load": [["ended", 8]]}
-    run_action(drill_record, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": "\n".join(map(json.dumps, records))}]})
-    return run_action(drill_report, {"directory": str(directory)})
+    run_action(record_action, {**given, "path": str(directory / "rounds/1.json"), "measured": [{"item": "w1", "records": "\n".join(map(json.dumps, records))}]})
+    return run_action(report_action, {"directory": str(directory)})
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_overload_and_planned_moves_have_other_limits(tmp_path, fault, limit):
 
 def test_what_cannot_be_measured_has_a_warning_and_no_figure(tmp_path, monkeypatch):
     warnings = []
-    monkeypatch.setattr(drill_report.Display, "warning", lambda _self, text: warnings.append(text))
+    monkeypatch.setattr(report_action.Display, "warning", lambda _self, text: warnings.append(text))
     result = report(tmp_path, dict.fromkeys(range(10), CLOSED))
     assert (result["failed"], result["faults"][0]["ports"]) == (False, {})
     assert [text.partition(" was not measured")[0] for text in warnings] == [PORT, "port 5432"]

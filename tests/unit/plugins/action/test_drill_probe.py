@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import drill_probe
+from ansible_collections.quorum.kubeadm.plugins.action import _drill_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client
 
 from .conftest import run_action
@@ -40,7 +40,7 @@ def test_when_the_module_starts(tmp_path, state, records, checked, starts):
     if checked:
         (directory / "client.checked").write_text(str(checked))
     result = run_action(
-        drill_probe,
+        _drill_probe,
         {"state": state, "name": "client", "directory": str(directory)},
         _low_level_execute_command=lambda command: {"rc": subprocess.call(["sh", "-c", command])},
         _execute_module=lambda **_named: {"harm": ["of the module"]},

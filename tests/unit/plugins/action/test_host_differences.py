@@ -15,12 +15,12 @@ from ..plugin_utils.test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan
 
 # Reports the modules that the host is asked about. A firewall is as it should be on all hosts but cp3.
 LISTING = """
-from ansible_collections.quorum.kubeadm.plugins.action import host_differences
+from ansible_collections.quorum.kubeadm.plugins.action import _host_differences
 
-class ActionModule(host_differences.ActionModule):
+class ActionModule(_host_differences.ActionModule):
     def secretly(self, module, arguments, task_vars):
         self.asked = getattr(self, "asked", [])
-        if module == "host_differences":
+        if module == "_host_differences":
             return {"differences": [], "asked": sorted({*self.asked, *(call["module"] for call in arguments["_calls"])})}
         self.asked.append(module.rpartition(".")[2] + ("" if self._task.check_mode else " for real"))
         firewall = module == "host_firewall"
@@ -61,10 +61,10 @@ def test_which_modules_members_are_compared_by(tmp_path):
     assert done.returncode == 0, done.stdout + done.stderr
     assert "ufw is disabled" in done.stderr
     for line in (
-        "cp1: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
-        "cp2: command for real, config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
-        "w1: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
-        "w2: config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
+        "cp1: _kubeadm_files, apt_packages, apt_source, config_files, find, host_firewall, node_settings.",
+        "cp2: _kubeadm_files, command for real, config_files, find, host_firewall, node_settings, yum_repository.",
+        "w1: _kubeadm_files, apt_packages, apt_source, config_files, find, host_firewall, node_settings.",
+        "w2: _kubeadm_files, config_files, find, host_firewall, node_settings, yum_repository.",
         'cp3: run \\"Open the ports\\".',
     ):
         assert f'"msg": "{line}"' in done.stdout, [line for line in done.stdout.splitlines() if '"msg"' in line or "cannot predict" in line]

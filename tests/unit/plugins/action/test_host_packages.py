@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import host_packages
+from ansible_collections.quorum.kubeadm.plugins.action import _host_packages
 
 from .conftest import run_action
 
@@ -25,7 +25,7 @@ def install(arguments, **answers):
         known = {"setup": {"ansible_facts": {"ansible_pkg_mgr": "dnf"}}, **answers}
         return {"changed": True} if name == "dnf" and "cri-tools" not in module_args["name"] else known.get(name, {"changed": False})
 
-    return run_action(host_packages, arguments, _execute_module=execute), calls
+    return run_action(_host_packages, arguments, _execute_module=execute), calls
 
 
 def test_apt_costs_one_module():

@@ -16,7 +16,8 @@ PLAYBOOK = """
 - hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
   gather_facts: false
   tasks:
-    - quorum.kubeadm.cluster_plan:
+    - quorum.kubeadm._plan:
+        step: make
         procedure: "{{ planned_for | default('site') }}"
       run_once: true
       register: planned

@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info, network_report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import network_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 
 from .conftest import run_action
@@ -22,7 +23,7 @@ def report(on_failure: str, **closed: list[str]) -> dict[str, Any]:
     blocked = {"target": "port 6443 (the API server)", "reason": "no answer", "advice": "open it"}
     hostvars: dict[str, Any] = {source: {"ports": {"blocked": [{"host": host, **blocked} for host in hosts]}} for source, hosts in closed.items()}
     hostvars["w3"] = {"ports": {"skipped": True}}
-    return run_action(network_report, {"variables": ["ports", "vrrp"], "on_failure": on_failure}, {"hostvars": hostvars, "ansible_play_hosts": list(hostvars)})
+    return run_action(network_action, {"variables": ["ports", "vrrp"], "on_failure": on_failure}, {"hostvars": hostvars, "ansible_play_hosts": list(hostvars)})
 
 
 def test_a_closed_port_is_reported_once(printed: list[str]) -> None:
@@ -50,7 +51,7 @@ def test_sudo_that_waits_for_the_hosts_own_name(monkeypatch: pytest.MonkeyPatch,
         return {"rc": status}
 
     monkeypatch.setattr(ActionBase, "_execute_module", time_out)
-    told = run_action(cluster_host_info, {}, {"inventory_hostname": "cp1"}, _low_level_execute_command=resolve)
+    told = run_action(look_action, {}, {"inventory_hostname": "cp1"}, _low_level_execute_command=resolve)
     assert advice in explain(told["problem"]).write
 
 

@@ -20,7 +20,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecret
 from ansible.template import Templar
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_info, kubeadm_restore, snapshot_archive
+from ansible_collections.quorum.kubeadm.plugins.action import _kubeadm_restore, cluster_info
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import snapshot_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
 from ansible_collections.quorum.kubeadm.tests.unit.plugins.plugin_utils.test_damaged_archives import WHOLE
@@ -83,27 +84,27 @@ def test_documents_with_secrets_are_registered_and_not_shown(tmp_path: Path, tex
 
 def test_there_and_back(tmp_path: Path, printed: list[str]) -> None:
     host = Host(tmp_path / "node", "right")
-    first = host.run(snapshot_archive, arguments(tmp_path))
+    first = host.run(snapshot_action, arguments(tmp_path))
     assert first["path"].endswith("lab-20261128T170000Z.tar") and "the key" not in str(first) + str(printed)
     assert printed[0] == f"Snapshot of the cluster lab: {first['path']}"
     restore = {"phase": "prepared", "archive": first["path"], "cluster_configuration": {}, "run": "me"}
-    host.run(kubeadm_restore, restore)
+    host.run(_kubeadm_restore, restore)
     assert (tmp_path / "node/var/lib/quorum.kubeadm/restore/etcd.db").read_bytes() == SNAPSHOT
-    assert (host.calls[-3][0], host.calls[-3][1]["_size"], host.calls[-2][0]) == ("kubeadm_restore", len(SNAPSHOT), "_file_part")
+    assert (host.calls[-3][0], host.calls[-3][1]["_size"], host.calls[-2][0]) == ("_kubeadm_restore", len(SNAPSHOT), "_file_part")
     name, given = host.calls[-1]
-    assert name == "kubeadm_restore" and given["_files"] == {"/etc/kubernetes/pki/ca.key": "the key"}
+    assert name == "_kubeadm_restore" and given["_files"] == {"/etc/kubernetes/pki/ca.key": "the key"}
     # As the cluster was, whatever the inventory says by now.
     assert given["cluster_configuration"]["kubernetesVersion"] == "v1.37.2" and given["kubelet_configuration"]["maxPods"] == 77
     host.calls.clear()
-    host.run(kubeadm_restore, {**restore, "phase": "started"})
-    assert [name for name, _given in host.calls] == ["kubeadm_restore"] and "_files" not in host.calls[0][1]
+    host.run(_kubeadm_restore, {**restore, "phase": "started"})
+    assert [name for name, _given in host.calls] == ["_kubeadm_restore"] and "_files" not in host.calls[0][1]
 
 
 def test_the_inventory_stands_in_for_a_broken_kubelet_configuration(tmp_path: Path) -> None:
     host, given = Host(tmp_path / "node", "right"), arguments(tmp_path)
     given["cluster"]["documents"] = {**DOCUMENTS, "kubelet": "maxPods: [77"}
-    path = host.run(snapshot_archive, given)["path"]
-    host.run(kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {}, "kubelet_configuration": {"maxPods": 50}})
+    path = host.run(snapshot_action, given)["path"]
+    host.run(_kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {}, "kubelet_configuration": {"maxPods": 50}})
     assert host.calls[-1][1]["kubelet_configuration"] == {"maxPods": 50}
 
 
@@ -113,7 +114,7 @@ def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
     parts = [gzip.compress(content, 1)] * 2 + [gzip.compress(digest)]
     tracemalloc.start()
     try:
-        assert list(snapshot_archive.archive.checked(parts, {"size": 2 * len(content) + len(digest), "sha256": digest.hex(), "part_size": 2**22})) == parts
+        assert list(snapshot_action.archive.checked(parts, {"size": 2 * len(content) + len(digest), "sha256": digest.hex(), "part_size": 2**22})) == parts
         assert tracemalloc.get_traced_memory()[1] < len(content)
     finally:
         tracemalloc.stop()
@@ -121,9 +122,9 @@ def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
 
 def test_the_oldest_archive_goes(tmp_path: Path, printed: list[str]) -> None:
     host, given = Host(tmp_path / "node", "right"), arguments(tmp_path)
-    first = host.run(snapshot_archive, given)
+    first = host.run(snapshot_action, given)
     given["snapshot"]["taken"] = "2026-11-29T17:00:00Z"
-    assert host.run(snapshot_archive, given)["removed"] == [first["path"]] and "lab-20261128" in printed[-1]
+    assert host.run(snapshot_action, given)["removed"] == [first["path"]] and "lab-20261128" in printed[-1]
 
 
 def take(tmp_path: Path, day: int, password: str | None, keep: int = 1, host: Host | None = None, **differs: Any) -> list[int]:
@@ -133,7 +134,7 @@ def take(tmp_path: Path, day: int, password: str | None, keep: int = 1, host: Ho
     if host is None:
         host = Host(tmp_path / "node", password)
         host.files = WHOLE["files"]
-    host.run(snapshot_archive, given)
+    host.run(snapshot_action, given)
     return days(tmp_path)
 
 
@@ -201,8 +202,8 @@ def test_an_archive_that_a_restore_would_refuse_replaces_none(tmp_path: Path) ->
 
 def test_an_archive_is_restored_with_the_endpoint_of_the_inventory(tmp_path: Path) -> None:
     host = Host(tmp_path / "node", "right")
-    path = host.run(snapshot_archive, arguments(tmp_path))["path"]
-    host.run(kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {"controlPlaneEndpoint": "new.lab.test:16443"}, "run": "me"})
+    path = host.run(snapshot_action, arguments(tmp_path))["path"]
+    host.run(_kubeadm_restore, {"phase": "started", "archive": path, "cluster_configuration": {"controlPlaneEndpoint": "new.lab.test:16443"}, "run": "me"})
     given = host.calls[-1][1]["cluster_configuration"]
     assert (given["controlPlaneEndpoint"], given["kubernetesVersion"]) == ("new.lab.test:16443", "v1.37.2")
 
@@ -210,11 +211,11 @@ def test_an_archive_is_restored_with_the_endpoint_of_the_inventory(tmp_path: Pat
 def test_without_a_password_nothing_leaves_the_host(tmp_path: Path) -> None:
     host = Host(tmp_path / "node", None)
     with pytest.raises(AnsibleActionFail, match="no vault password to encrypt"):
-        host.run(snapshot_archive, arguments(tmp_path))
+        host.run(snapshot_action, arguments(tmp_path))
     assert host.calls == []
 
 
 def test_check_mode_reads_nothing(tmp_path: Path) -> None:
     host = Host(tmp_path / "node", None)
-    assert host.run(snapshot_archive, arguments(tmp_path), check_mode=True)["changed"] is True
+    assert host.run(snapshot_action, arguments(tmp_path), check_mode=True)["changed"] is True
     assert host.calls == [] and not (tmp_path / "archives").exists()

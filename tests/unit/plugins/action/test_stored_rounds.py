@@ -9,7 +9,7 @@ import json
 import shutil
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.action import drill_report
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import report_action
 
 from .conftest import run_action
 
@@ -19,6 +19,6 @@ ROUND = Path(__file__).parents[2] / "fixtures/drill/holder_frozen-01.json"
 def test_a_stored_round_is_reported_with_the_current_names(tmp_path):
     (tmp_path / "rounds").mkdir()
     shutil.copy(ROUND, tmp_path / "rounds")
-    (row,) = run_action(drill_report, {"directory": str(tmp_path)})["faults"]
+    (row,) = run_action(report_action, {"directory": str(tmp_path)})["faults"]
     figures = json.loads(ROUND.read_text(encoding="utf-8"))["figures"]["w1"]
     assert (row["fault"], row["watch_stalled"], row["writes_stalled"]) == ("active_router_frozen", figures["deaf"], figures["stalled"])

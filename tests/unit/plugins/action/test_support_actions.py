@@ -11,7 +11,8 @@ from unittest.mock import Mock
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.quorum.kubeadm.plugins.action import support_archive, support_info
+from ansible_collections.quorum.kubeadm.plugins.action import _support_info
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import support_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 
 from .conftest import run_action
@@ -20,7 +21,7 @@ LOG = {"name": "logs/kubelet.log", "kind": "log", "content": "before of-w1 of-pr
 
 
 def run_tasks(monkeypatch, words, check_mode=False):
-    monkeypatch.setattr(support_archive, "load_extra_vars", lambda _loader: words)
+    monkeypatch.setattr(support_action, "load_extra_vars", lambda _loader: words)
     hostvars = {"cp1": {"found": {"problem": "no ip"}}, "w1": {"found": {"problem": "no route"}, "ansible_password": "of-w1"}}
     shared = {"hostvars": hostvars, "ansible_play_hosts_all": list(hostvars), "groups": {}, "procedure": "support_archive", **words}
     shared["planned"] = {"refusal": ["cluster_name: is of-w1"]}
@@ -28,17 +29,17 @@ def run_tasks(monkeypatch, words, check_mode=False):
 
     def on_host(host, arguments):
         prompted = {"get_connection_option": {}.get, "get_become_option": {"become_pass": b"of-prompt"}.get}
-        result = run_action(support_info, arguments, {**shared, **hostvars[host], "inventory_hostname": host}, secretly=modules[host], **prompted)
+        result = run_action(_support_info, arguments, {**shared, **hostvars[host], "inventory_hostname": host}, secretly=modules[host], **prompted)
         assert is_hidden(result)
         return result
 
     for host, variables in hostvars.items():
         variables["__support_secrets"] = on_host(host, {})
-    shared["__support"] = run_action(support_archive, {"stage": "prepare"}, shared)
+    shared["__support"] = run_action(support_action, {"stage": "prepare"}, shared)
     if not shared["__support"].get("failed"):
         assert is_hidden(shared["__support"])
         hostvars["cp1"]["__support_collected"] = on_host("cp1", {"log_size": 100})
-        run_action(support_archive, {"stage": "write"}, shared, check_mode)
+        run_action(support_action, {"stage": "write"}, shared, check_mode)
 
 
 def test_what_can_be_read_is_archived(monkeypatch, tmp_path, printed):

@@ -23,9 +23,9 @@ COMPARED = ROOT / "playbooks/tasks/site/compared.yml"
 # Writes down what the host is asked. w2 has a patch too many.
 RECORDING = """
 import json, pathlib
-from ansible_collections.quorum.kubeadm.plugins.action import host_differences
+from ansible_collections.quorum.kubeadm.plugins.action import _host_differences
 
-class ActionModule(host_differences.ActionModule):
+class ActionModule(_host_differences.ActionModule):
     def run(self, tmp=None, task_vars=None):
         self.asked = []
         differences = super().run(tmp, task_vars)["differences"]
@@ -60,7 +60,7 @@ def test_the_same_as_for_each_by_itself(tmp_path, case):
     (tmp_path / "action_plugins/recording.py").write_text(PRELOAD + RECORDING)
     (shipped,) = (play for play in read(ROOT / "playbooks/site_plan.yml") if play["name"] == "Compare the hosts with the plan")
     steps = [
-        {"quorum.kubeadm.worker_expectations": {"file": str(COMPARED)}, "run_once": True, "register": "once"},
+        {"quorum.kubeadm._plan": {"step": "expectations", "file": str(COMPARED)}, "run_once": True, "register": "once"},
         {"name": "together", "recording": {"file": str(COMPARED), "expected_variable": "once"}},
         {"name": "alone", "recording": {"file": str(COMPARED)}},
     ]

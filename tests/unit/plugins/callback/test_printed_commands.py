@@ -227,6 +227,6 @@ def test_the_result_file_hides_what_the_terminal_hides(tmp_path):
     vault = VaultLib([("default", VaultSecret(b"password"))])
     (tmp_path / "vault.yml").write_bytes(vault.encrypt(f"cluster_pod_network: {SECRET}\n"))
     (tmp_path / "password").write_text("password")
-    play = {"hosts": "all", "vars_files": ["vault.yml"], "tasks": [{"quorum.kubeadm.cluster_plan": {"procedure": "site"}, "run_once": True}]}
+    play = {"hosts": "all", "vars_files": ["vault.yml"], "tasks": [{"quorum.kubeadm._plan": {"step": "make", "procedure": "site"}, "run_once": True}]}
     _status, output, result = run(tmp_path, [play], ANSIBLE_VAULT_PASSWORD_FILE="password")
     assert "cluster_pod_network" in json.dumps(result["output"]) and (SECRET in json.dumps(result)) == (SECRET in output)

@@ -237,8 +237,12 @@ def test_only_excerpts_of_our_files_are_removed():
 def test_the_result_has_checks_and_costs_but_no_other_results():
     result = Result("verify.yml", check_mode=False)
     result.journal.begin("Verify", 0)
-    for action, returned in (("cluster_verdict", {"checks": [{"name": "etcd"}]}), ("procedure_report", {"cost": {"writes": 3}}), ("x", {"checks": ["key"]})):
-        result.record(Outcome("cp1", Task(action, f"quorum.kubeadm.{action}"), result=returned))
+    for action, step, returned in (
+        ("_verdict", "cluster", {"checks": [{"name": "etcd"}]}),
+        ("procedure_report", "", {"cost": {"writes": 3}}),
+        ("_verdict", "balancer", {"checks": ["key"]}),
+    ):
+        result.record(Outcome("cp1", Task(action, f"quorum.kubeadm.{action}", step=step), result=returned))
     document = result.document("succeeded", 1)
     assert (document["checks"], document["costs"]) == ([{"name": "etcd"}], [{"writes": 3}])
 
@@ -268,16 +272,17 @@ def test_a_warning_names_its_host_once(terminal, names, line):
 
 
 def test_a_message_and_a_warning_of_the_plan_name_their_host_once(terminal):
-    terminal.ended(Outcome("cp1", Task("Plan", "quorum.kubeadm.cluster_plan", once=True), result={"warnings": ["cp1: swap is on"]}), 1)
+    terminal.ended(Outcome("cp1", Task("Plan", "quorum.kubeadm._plan", once=True), result={"warnings": ["cp1: swap is on"]}), 1)
     terminal.ended(Outcome("w3", Task("Say", "ansible.builtin.debug"), result={"msg": "w3: drained"}), 1)
     terminal.flush(1)
     assert terminal.lines == ["[WARNING]: cp1: swap is on", "w3: drained"]
 
 
-@pytest.mark.parametrize("module", ["cluster_admission", "_admission_rules", "apply_manifests", "_addons", "_drill_access"])
+@pytest.mark.parametrize("module", ["_plan:admission", "_admission_rules", "apply_manifests", "_addons", "_drill_access"])
 @pytest.mark.parametrize("once", [True, False])
 def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
-    task = task_of(SimpleNamespace(name="Ask", action=f"quorum.kubeadm.{module}", resolved_action="quorum.kubeadm.host_module", run_once=once))
+    action, _, step = f"quorum.kubeadm.{module}".partition(":")
+    task = task_of(SimpleNamespace(name="Ask", action=action, args={"step": step}, resolved_action="quorum.kubeadm._host_module", run_once=once))
     terminal.ended(Outcome("w1", task, result={"warnings": ["Deployment shop/web: evicted pods may not be replaced."]}, delegate="cp1"), 1)
     terminal.ended(failure("w1", task, "timed out", "unreachable", ignored=True, delegate="cp1"), 1)
     terminal.flush(1)

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import throwaway_certificate
+from ansible_collections.quorum.kubeadm.plugins.action._balancer_listener import throwaway_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener import (
     PROCESS,

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pending_drains import TAINT, set_pending, taint_only
-from ansible_collections.quorum.kubeadm.plugins.modules import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.modules import _procedure_lease
 
 OWN = {"key": "example.org/gpu", "effect": "NoSchedule"}
 
@@ -83,9 +83,9 @@ def test_there_are_taints_only_while_there_is_a_lease(monkeypatch, state, pendin
         seen.append("".join(name for name, taints in nodes.taints.items() if taints))
 
     module = SimpleNamespace(params={"state": state, "pending": pending}, check_mode=check_mode, exit_json=look)
-    monkeypatch.setattr(procedure_lease, "AnsibleModule", lambda **_options: module)
-    monkeypatch.setattr(procedure_lease, "local_kubectl", lambda _deadline: nodes)
-    monkeypatch.setattr(procedure_lease, "local_transport", lambda: nodes)
-    monkeypatch.setattr(procedure_lease, "work", look)
-    procedure_lease.main()
+    monkeypatch.setattr(_procedure_lease, "AnsibleModule", lambda **_options: module)
+    monkeypatch.setattr(_procedure_lease, "local_kubectl", lambda _deadline: nodes)
+    monkeypatch.setattr(_procedure_lease, "local_transport", lambda: nodes)
+    monkeypatch.setattr(_procedure_lease, "work", look)
+    _procedure_lease.main()
     assert seen == [at_the_lease, afterwards]

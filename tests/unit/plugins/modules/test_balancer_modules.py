@@ -18,12 +18,12 @@ from typing import Any, NamedTuple
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import throwaway_certificate
+from ansible_collections.quorum.kubeadm.plugins.action._balancer_listener import throwaway_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_listener
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Outcome, greeting
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps import balancer_watch
-from ansible_collections.quorum.kubeadm.plugins.modules import balancer_listener as listener_module
+from ansible_collections.quorum.kubeadm.plugins.modules import _balancer_listener as listener_module
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import balancer_probe
 
 from .authority import Authority, authority, served
@@ -223,7 +223,7 @@ def free_port() -> int:
 
 
 def listen(run_module: RunModule, port: int, **arguments: Any) -> dict[str, Any]:
-    return run_module("balancer_listener", **{"name": "b1", "port": port, "lifetime": 30, "_certificate": throwaway_certificate("b1"), **arguments})
+    return run_module("_balancer_listener", **{"name": "b1", "port": port, "lifetime": 30, "_certificate": throwaway_certificate("b1"), **arguments})
 
 
 def test_listen_replace_and_stop(run_module: RunModule, files: balancer_listener.Files, port: int) -> None:
@@ -234,9 +234,9 @@ def test_listen_replace_and_stop(run_module: RunModule, files: balancer_listener
     assert second["mark"] != first["mark"] and second["pid"] != first["pid"]
     found = probe(run_module, port, backends=BACKENDS[:1])
     assert [(one["name"], one["mark"]) for one in found["reached"]] == [("b1", second["mark"])]
-    closed = run_module("balancer_listener", state="absent")
+    closed = run_module("_balancer_listener", state="absent")
     assert (closed["changed"], closed["traffic"]) == (True, {"probes": 1, "others": [], "untold": 0})
-    again = run_module("balancer_listener", state="absent")
+    again = run_module("_balancer_listener", state="absent")
     assert (again["changed"], again["traffic"]) == (False, None)
 
 
@@ -245,7 +245,7 @@ def test_check_mode_listens_to_nothing(run_module: RunModule, files: balancer_li
     assert (result["changed"], result["mark"], result["msg"]) == (True, "", f"would listen at port {port}")
     assert not files.pid.exists()
     listen(run_module, port)
-    assert run_module("balancer_listener", check_mode=True, state="absent")["changed"]
+    assert run_module("_balancer_listener", check_mode=True, state="absent")["changed"]
     assert balancer_listener.running(files) is not None
 
 
@@ -273,7 +273,7 @@ def test_a_plain_tcp_check_is_not_waited_for(run_module: RunModule, files: balan
     for _check in range(2):
         socket.create_connection(("127.0.0.1", port), 30).close()
     limit = Deadline(20)
-    assert not run_module("balancer_listener", state="unhealthy", wait=35)["checked"] and limit.left
+    assert not run_module("_balancer_listener", state="unhealthy", wait=35)["checked"] and limit.left
 
 
 def test_the_listener_answers_as_a_reporter_until_it_is_told_to_fail(run_module: RunModule, files: balancer_listener.Files, port: int) -> None:
@@ -285,6 +285,6 @@ def test_the_listener_answers_as_a_reporter_until_it_is_told_to_fail(run_module:
 
     listen(run_module, port, health_port=health)
     assert [status("/readyz"), status(), status()] == [404, 200, 200]
-    assert run_module("balancer_listener", state="unhealthy", wait=30)["checked"]
+    assert run_module("_balancer_listener", state="unhealthy", wait=30)["checked"]
     assert wait_until(lambda: status() == 500, Deadline(30), 0.01)
     assert probe(run_module, port, backends=BACKENDS[:1])["reached"]

@@ -26,8 +26,10 @@ from ..action.conftest import run_action
 
 ROOT = Path(__file__).parents[4]
 PLUGINS = "ansible_collections.quorum.kubeadm.plugins"
-# host_module is no task: it has the options and results of the module that it runs.
-MODULES = sorted({path.stem for path in (ROOT / "plugins" / "modules").glob("[!_]*.py")} - {"host_module"})
+FILES = sorted((ROOT / "plugins" / "modules").glob("*.py"))
+PUBLIC = [path.stem for path in FILES if not path.stem.startswith("_")]
+# The page of an internal action without a module has no options.
+MODULES = [path.stem for path in FILES if path.stem in PUBLIC or "\ndef main(" in path.read_text(encoding="utf-8")]
 
 
 @cache
@@ -83,12 +85,12 @@ def test_options_and_check_mode(name: str, monkeypatch: pytest.MonkeyPatch) -> N
     spec, check_mode, logs = interface(name, monkeypatch)
     documented = shown()[f"quorum.kubeadm.{name}"]["doc"]
     assert surface(documented["options"], "suboptions") == surface(spec, "options")
-    assert (documented["attributes"]["check_mode"]["support"] != "none") == check_mode
+    assert name not in PUBLIC or (documented["attributes"]["check_mode"]["support"] != "none") == check_mode
     # kubeadm's documents, in which environment variables can be secrets.
     assert not (logs and any(option.endswith("configuration") for option in spec))
 
 
-@pytest.mark.parametrize("name", MODULES)
+@pytest.mark.parametrize("name", PUBLIC)
 def test_examples_and_returns(name: str) -> None:
     page = shown()[f"quorum.kubeadm.{name}"]
     tasks = yaml.safe_load(page["examples"])

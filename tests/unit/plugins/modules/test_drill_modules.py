@@ -92,7 +92,7 @@ def test_bounds_of_a_fault(fault: Run, arguments: dict[str, Any]) -> None:
 
 @pytest.mark.parametrize("arguments", [{"rate": 201}, {"rate": 0}, {"write_rate": 21}, {"seconds": 43201}, {"watch_keepalive": 0}])
 def test_bounds_of_a_probe(arguments: dict[str, Any], capsys: pytest.CaptureFixture[str]) -> None:
-    module = importlib.import_module(f"{PLUGINS}.modules.drill_probe")
+    module = importlib.import_module(f"{PLUGINS}.modules._drill_probe")
     needed = {"address": "192.0.2.10", "port": 16443, "server_name": "api", "ca_certificate": "", "token": "whisper"}
     with patch_module_args({**needed, **arguments}), pytest.raises(SystemExit):
         module.main()
@@ -102,7 +102,7 @@ def test_bounds_of_a_probe(arguments: dict[str, Any], capsys: pytest.CaptureFixt
 @pytest.mark.parametrize(("arguments", "outcome"), [({}, '"records": ""'), ({"rate": 0}, "rate must be"), ({"rate": "often"}, "'rate'")])
 def test_a_probe_neither_shows_its_urls_nor_has_them_masked(tmp_path, capsys, monkeypatch, arguments, outcome):
     """ansible-core 2.22 masks whatever a module returns as a secret for the rest of the run, and so in the report."""
-    module, logged = importlib.import_module(f"{PLUGINS}.modules.drill_probe"), []
+    module, logged = importlib.import_module(f"{PLUGINS}.modules._drill_probe"), []
     monkeypatch.setattr(syslog, "syslog", lambda *message: logged.append(message))
     monkeypatch.setattr("ansible.module_utils.basic.has_journal", False)
     given = {"state": "absent", "directory": str(tmp_path), "urls": ["http://shop.test/healthz", "http://me:hush@shop.test/?hush"]}

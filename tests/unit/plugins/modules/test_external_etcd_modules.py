@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
     read_traces,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_etcd
-from ansible_collections.quorum.kubeadm.plugins.modules import etcd_authority, join_credentials, kubeadm_init, kubeadm_upgrade
+from ansible_collections.quorum.kubeadm.plugins.modules import _authority_keys, join_credentials, kubeadm_init, kubeadm_upgrade
 
 from ...machines import CAPTURED, FIXTURES, lay_out
 from .authority import authority, served
@@ -57,7 +57,7 @@ def test_joining_control_planes_get_the_files_that_the_api_server_uses(tmp_path)
 
 
 def install(root, certificate=CA):
-    return etcd_authority.work({"authority": {"certificate": certificate, "key": "key"}}, False, None, root)["changed"]
+    return _authority_keys.for_etcd({"authority": {"certificate": certificate, "key": "key"}}, False, None, root)["changed"]
 
 
 def test_only_what_is_missing_of_the_ca_is_written_and_no_other_is_replaced(tmp_path):

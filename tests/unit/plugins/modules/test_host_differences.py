@@ -22,7 +22,7 @@ SOURCE = {"name": "k8s", "uri": "https://packages.example.org/", "suite": "/", "
 @pytest.fixture(name="differences")
 def predicted(run_module):
     def differences(module, **arguments):
-        result = run_module("host_differences", file="tasks.yml", _calls=[{"task": "A task", "module": module, "arguments": arguments}])
+        result = run_module("_host_differences", file="tasks.yml", _calls=[{"task": "A task", "module": module, "arguments": arguments}])
         assert "secret" not in str(result)
         return result["differences"] + result.get("warnings", [])
 

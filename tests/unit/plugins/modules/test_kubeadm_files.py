@@ -80,6 +80,6 @@ def test_documents_that_kubeadm_refuses_are_no_failure(tmp_path: Path, tmp_path_
 def test_main_where_there_is_no_kubeadm(run_module: Callable[..., dict[str, Any]], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._base.command.SEARCH_PATH", "/nowhere")
     monkeypatch.setenv("PATH", "/nowhere")
-    answer = run_module("kubeadm_files", patches=[{"path": "/etc/x/kubeletconfiguration.yaml", "content": "{}"}])
+    answer = run_module("_kubeadm_files", patches=[{"path": "/etc/x/kubeletconfiguration.yaml", "content": "{}"}])
     assert (answer["changed"], answer["kubeadm"], answer["files"], answer["served_names"]) == (False, None, [], None)
     assert answer["problem"] == "kubeadm version failed (exit status 127): kubeadm: command not found"

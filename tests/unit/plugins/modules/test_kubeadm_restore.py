@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_restore
+from ansible_collections.quorum.kubeadm.plugins.modules import _kubeadm_restore
 
 Node = Callable[[str], Path]
 PARAMS: dict[str, Any] = {
@@ -59,11 +59,11 @@ def test_what_kubeadm_is_told(tmp_path: Path, node: Node, monkeypatch: pytest.Mo
         done.append("exempt")
         return []
 
-    monkeypatch.setattr(kubeadm_restore, "exempt", exempt)
-    monkeypatch.setattr(kubeadm_restore, "wait_ready", lambda *_arguments: done.append("ready"))
+    monkeypatch.setattr(_kubeadm_restore, "exempt", exempt)
+    monkeypatch.setattr(_kubeadm_restore, "wait_ready", lambda *_arguments: done.append("ready"))
     monkeypatch.setattr(restored_node, "forget_the_past", forget)
     monkeypatch.setattr(procedure_lease, "work", lambda _kubectl, held, *_more: done.append(f"Lease of {held['procedure']}"))
-    kubeadm_restore.start(PARAMS, False, kubeadm, tmp_path)
+    _kubeadm_restore.start(PARAMS, False, kubeadm, tmp_path)
     assert done == [
         "kubeadm init --skip-token-print --config /dev/stdin",
         "exempt",
@@ -86,7 +86,7 @@ def test_what_kubeadm_is_told(tmp_path: Path, node: Node, monkeypatch: pytest.Mo
     for left in ("restoring", "restore/data/member"):
         (tmp_path / "var/lib/quorum.kubeadm" / left).mkdir(parents=True)
     done.clear()
-    kubeadm_restore.start({**PARAMS, "archive": ""}, False, kubeadm, tmp_path)
+    _kubeadm_restore.start({**PARAMS, "archive": ""}, False, kubeadm, tmp_path)
     assert done == ["exempt", "kubeadm init phase kubelet-finalize all --config /dev/stdin", "ready", "forget all but cp1", "Lease of restore"]
     assert list((tmp_path / "var/lib/quorum.kubeadm").iterdir()) == []
 
@@ -111,7 +111,7 @@ def test_there_is_room_before_an_archive_is_brought(
     left.mkdir(parents=True)
 
     def ask() -> None:
-        kubeadm_restore.prepare({**PARAMS, "_size": 2 << 30}, False, nobody, tmp_path)
+        _kubeadm_restore.prepare({**PARAMS, "_size": 2 << 30}, False, nobody, tmp_path)
 
     if lacking:
         with pytest.raises(etcd_snapshot.NoRoomError, match=lacking):
@@ -127,12 +127,12 @@ def nobody(argv: Sequence[str], stdin: str | None = None) -> Result:
 
 
 def test_check_mode_shows_what_would_be_run(tmp_path: Path) -> None:
-    assert kubeadm_restore.prepare(PARAMS, True, nobody, tmp_path) == {"changed": True, "revision": None}
-    shown = kubeadm_restore.start(PARAMS, True, nobody, tmp_path)["diff"]["prepared"]
+    assert _kubeadm_restore.prepare(PARAMS, True, nobody, tmp_path) == {"changed": True, "revision": None}
+    shown = _kubeadm_restore.start(PARAMS, True, nobody, tmp_path)["diff"]["prepared"]
     assert shown.startswith("kubeadm init --skip-token-print\n") and list(tmp_path.iterdir()) == []
 
 
 def test_kubeadm_gets_no_further_names_beside_all() -> None:
     registration = {"name": "cp1", "ignorePreflightErrors": ["all"]}
-    init = kubeadm_restore.documents({**PARAMS, "init_configuration": {**PARAMS["init_configuration"], "nodeRegistration": registration}})[0]
+    init = _kubeadm_restore.documents({**PARAMS, "init_configuration": {**PARAMS["init_configuration"], "nodeRegistration": registration}})[0]
     assert init["nodeRegistration"]["ignorePreflightErrors"] == ["all"]

@@ -13,7 +13,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import THROUGH_BASTION, explain
@@ -80,7 +80,7 @@ def look(monkeypatch):
     def run(answers, procedure="site", delegate=None):
         task = MagicMock(args={}, delegate_to=delegate, async_val=0)
         variables = {"inventory_hostname": "w1", "procedure": procedure}
-        return run_action(cluster_host_info, {}, variables, _execute_module=MagicMock(side_effect=answers), _task=task), lines, sum(slept)
+        return run_action(look_action, {}, variables, _execute_module=MagicMock(side_effect=answers), _task=task), lines, sum(slept)
 
     return run
 

@@ -66,7 +66,7 @@ def test_every_summary_ends_with_them(joining, check_mode, is_as_described, head
 
 def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
     plays = plays_of("site.yml")
-    tasks = [task for play in plays for task in play.get("tasks", []) if {"quorum.kubeadm.cluster_scope", "quorum.kubeadm.cluster_summary"} & set(task)]
+    tasks = [task for play in plays for task in play.get("tasks", []) if task.get("quorum.kubeadm._plan", {}).get("step") in ("scope", "summary")]
     releases = [{"namespace": "shop", "name": "web", "action": "upgrade", "reason": "other values"}, {"name": "same", "action": "none", "reason": ""}]
     results = {
         "planned": {"plan": plan(found=living(), cluster=CLUSTER)},

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import repair_power_off
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import power_off_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -94,7 +94,7 @@ def test_the_command_stays_out_of_the_plan(said, words):
 
 
 def power_off(check_mode=False, **commands):
-    return run_action(repair_power_off, {"hosts": list(commands)}, {"hostvars": {host: {COMMAND: one} for host, one in commands.items()}}, check_mode)
+    return run_action(power_off_action, {"hosts": list(commands)}, {"hostvars": {host: {COMMAND: one} for host, one in commands.items()}}, check_mode)
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

@@ -13,7 +13,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
@@ -100,9 +100,9 @@ def test_a_host_is_asked_twice_only_about_another_name_than_the_default(monkeypa
         asked.append(arguments["resolve"])
         return {"node": using(f"{server}:16443")["w1"] | {"clock": 0}}
 
-    monkeypatch.setattr(cluster_host_info.ActionModule, "_ask", ask)
+    monkeypatch.setattr(look_action.ActionModule, "_ask", ask)
     task = Mock(args={}, async_val=0, check_mode=False, delegate_to=None)
-    action = cluster_host_info.ActionModule(task, Mock(), Mock(), DataLoader(), Templar(loader=DataLoader()))
+    action = look_action.ActionModule(task, Mock(), Mock(), DataLoader(), Templar(loader=DataLoader()))
     action.run(task_vars={"inventory_hostname": "w1", "procedure": "verify", "cluster_endpoint_address": VIP})
     assert asked == names
 

@@ -138,7 +138,7 @@ def test_check_mode_shows_the_list_and_the_result_file_has_all(tmp_path):
     interruptions = found([ADMIN, *(pod(f"sum-{number}", "w1", f"Job sum{number}") for number in range(7))])
     variables = {"planned": {"plan": plan(**asked("reboot"))}, "ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3"}
     tasks = [
-        {"quorum.kubeadm.cluster_admission": {"procedure": "reboot", "hosts": ["w1"]}, "register": "admitted"},
+        {"quorum.kubeadm._plan": {"step": "admission", "procedure": "reboot", "hosts": ["w1"]}, "register": "admitted"},
         {"ansible.builtin.assert": {"that": "admitted.down == ['Deployment shop/admin']"}},
     ]
     callbacks = "stdout_callback = quorum.kubeadm.terminal\ncallbacks_enabled = quorum.kubeadm.result_file\n"

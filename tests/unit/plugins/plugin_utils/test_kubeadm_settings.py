@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_preservation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import preservation_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_etcd_tag
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
@@ -222,7 +222,7 @@ def test_the_action_fails_by_what_hosts_have_registered(capsys: pytest.CaptureFi
     seen = world(on_control_planes(manifest(*OIDC)))
     hostvars = {host: {"found": {"node": seen.found[host]}, "stored_files": seen.files[host]} for host in SIX}
     arguments = {"before": "upgrade", "plan": seen.plan, "cluster": seen.cluster, "files_variable": "stored_files"}
-    assert run_action(cluster_preservation, arguments, {"hostvars": hostvars})["failed"]
+    assert run_action(preservation_action, arguments, {"hostvars": hostvars})["failed"]
     assert "value: https://id.example.org" in capsys.readouterr().out
 
 
@@ -244,7 +244,7 @@ def test_an_input_replaces_the_owners_own_file_only_by_consent() -> None:
 def test_a_control_plane_that_joins_alone_is_compared_with_the_primary(capsys: pytest.CaptureFixture[str]) -> None:
     seen = world(on_control_planes(manifest(ENCRYPTION, volume=True)), joining_control_planes=["cp3"], compared=[])
     arguments = {"before": "site", "plan": seen.plan, "cluster": seen.cluster, "primary_files": seen.files["cp1"]}
-    assert run_action(cluster_preservation, arguments, {"hostvars": {"cp3": {"found": {"node": seen.found["cp3"]}}}})["failed"]
+    assert run_action(preservation_action, arguments, {"hostvars": {"cp3": {"found": {"node": seen.found["cp3"]}}}})["failed"]
     assert "- cp3: would join without" in capsys.readouterr().out
 
 

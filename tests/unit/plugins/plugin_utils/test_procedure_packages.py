@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_visits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import visits_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_checks import check_reached
@@ -65,7 +65,7 @@ def test_a_new_procedure_is_planned_by_its_row_alone():
     assert (made["todo"], made["colour"], made["summary"], made["closing"]) == (["w1", "w3"], "blue", ["Plan: paint 1.37.2."], ["Done: painted."])
     assert "Wet paint." in made["warnings"]
     assert [questions({}, "paint", host)["reboot_hint"] for host in ("w1", "w2")] == [True, False]
-    assert run_action(cluster_visits, {"plan": dict(made), "procedure": "paint", "todo": made["todo"]})["lines"] == [
+    assert run_action(visits_action, {"plan": dict(made), "procedure": "paint", "todo": made["todo"]})["lines"] == [
         "Plan: paint visits 2 nodes, in this order.",
         "  w1  worker, not drained",
         "  w3  worker, not drained; w3 gets two coats",

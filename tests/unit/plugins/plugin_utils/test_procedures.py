@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.modules import cluster_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.guide.procedure import GUIDE
@@ -47,10 +46,6 @@ def test_no_directory_has_the_name_of_a_playbook() -> None:
 @pytest.mark.parametrize("name", ["verify", "repair"])
 def test_the_plan_of_a_diagnosis_writes_nothing_on_the_hosts(name: str) -> None:
     assert read(ROOT / f"playbooks/{name}.yml")[0]["vars"]["__hosts_read_only"]
-
-
-def test_the_plan_documents_every_procedure() -> None:
-    assert yaml.safe_load(cluster_plan.DOCUMENTATION)["options"]["procedure"]["choices"] == list(PROCEDURES)
 
 
 def test_the_drills_words_are_its_roles_inputs_but_for_those_of_the_playbook() -> None:

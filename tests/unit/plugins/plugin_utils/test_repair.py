@@ -12,7 +12,7 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.action import cluster_repair
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import diagnosis_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
@@ -78,7 +78,7 @@ def test_only_a_confirmed_run_locks_and_applies(words, check_mode, then):
         "hostvars": {host: {"found": {"node": found}} for host, found in made["found"].items()},
         "ansible_play_hosts_all": ["cp3", "w1"],
     }
-    result = run_action(cluster_repair, {}, variables, check_mode)
+    result = run_action(diagnosis_action, {}, variables, check_mode)
     assert (result["next"], result["lock"]["hosts"]) == (then, {"cp3": ["cp1", "cp2", "cp3"]} if then == "apply" else {})
 
 

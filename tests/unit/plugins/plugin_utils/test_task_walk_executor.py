@@ -142,7 +142,7 @@ def calls_of_site(tmp_path_factory):
 def test_the_task_files_of_site(site, endpoint_type):
     for host in CLUSTERS[endpoint_type][1]:
         executed = site[host]["executed"]
-        assert {"quorum.kubeadm.node_settings", "quorum.kubeadm.kubeadm_files"} <= {module for module, _arguments in executed}
+        assert {"quorum.kubeadm.node_settings", "quorum.kubeadm._kubeadm_files"} <= {module for module, _arguments in executed}
         assert ("maxconn 1234" in str(executed)) is (endpoint_type in ("vip", "node_local"))
         assert site[host]["walked"] == executed
         if host.startswith("w"):
