@@ -10,7 +10,8 @@
   vars:
     next_round: _2
 
-# Ansible cannot repeat plays, so there is one round for each supported minor version. A round has hosts only if the path has a further version.
+# One round for each supported minor version, because Ansible cannot repeat plays: import_playbook takes no loop, and one that imports itself never ends.
+# A loop of tasks has no `serial`, so every host would pass through the turn of every other one. A round has hosts only if the path has a further version.
 - name: Upgrade to the second version of the path
   ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
   vars: {round: _2, next_round: _3}
