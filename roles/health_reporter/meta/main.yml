@@ -5,7 +5,7 @@ galaxy_info:
   author: Quorum contributors
   description: Report the health of a control plane to load balancers
   license: GPL-3.0-or-later
-  min_ansible_version: "2.19"
+  min_ansible_version: "2.22"
   platforms:
     - name: Debian
       versions: [bookworm, trixie]
