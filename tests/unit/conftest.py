@@ -15,7 +15,7 @@ from hypothesis import HealthCheck, settings
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 
-from .needs import ROOT, need
+from builders.needs import ROOT, need
 
 NO_SKIPS = bool(os.environ.get("QUORUM_NO_SKIPS"))
 
@@ -29,7 +29,7 @@ settings.load_profile("unhurried")
 
 
 def pytest_configure(config):
-    config.addinivalue_line("markers", "needs(*names): programs, or conditions of needs.py, without which the test is skipped")
+    config.addinivalue_line("markers", "needs(*names): programs, or conditions of builders/needs.py, without which the test is skipped")
 
 
 def needs_of(item):

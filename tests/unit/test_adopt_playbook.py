@@ -11,8 +11,8 @@ import sys
 import pytest
 import yaml
 
-from .ansible_programs import run_in
-from .machines import FIXTURES
+from builders.ansible_programs import run_in
+from builders.machines import FIXTURES
 
 SSH = r"""
 import json, re, sys

@@ -17,8 +17,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
-from .samples import clean_machine
-from .test_inventories import COPIED, ROOT, load
+from builders.inventories import COPIED, ROOT, load
+from builders.samples import clean_machine
 
 EXAMPLE = COPIED / "aws"
 # As `tofu apply` has written it against moto.

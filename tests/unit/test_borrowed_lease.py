@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 # Notes the end of each module. Like sshd, it survives the hangup.
 PYTHON = '#!/bin/sh\ntrap "" HUP\n{python} "$@"\necho >> {log}\n'

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 import yaml
 
-from .ansible_programs import CONFIGURATION, run_in
-from .task_files import plays_of
+from builders.ansible_programs import CONFIGURATION, run_in
+from builders.task_files import plays_of
 
 ROOT = Path(__file__).parents[2]
 PLAN = {

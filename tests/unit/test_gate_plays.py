@@ -13,10 +13,10 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import HOOK_PENDING
 
-from . import test_lost_connections as planned_by_hand
-from .ansible_programs import CONFIGURATION, run_without_modules
-from .plugins.plugin_utils.test_cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
-from .task_files import ROOT, read
+from builders import lost_connections as planned_by_hand
+from builders.ansible_programs import CONFIGURATION, run_without_modules
+from builders.cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
+from builders.task_files import ROOT, read
 
 # The file answer.MODULE.N is the answer to the N-th call of that module. An empty one is a lost connection.
 SSH = r"""#!/bin/sh

@@ -17,8 +17,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import READ_ONLY, HostAction, with_bytecode_cache
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.step_action import StepAction
 
-from .ansible_programs import run_in
-from .task_files import ROOT, read
+from builders.ansible_programs import run_in
+from builders.task_files import ROOT, read
 
 ACTIONS = {path.stem for path in ROOT.glob("plugins/action/*.py")}
 # Each host is this machine, with a cache of its own in the test's directory.

@@ -15,10 +15,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
@@ -31,11 +29,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
-from .company import ROOT as ROOT_CA, Issued
-from .samples import clean_machine
+from builders.company import ROOT as ROOT_CA, Issued
+from builders.inventories import COPIED, ROOT, load
+from builders.samples import clean_machine
 
-ROOT = Path(__file__).parents[2]
-COPIED = ROOT / "inventories"
 # Addresses that RFC 5737 gives to documentation.
 NOBODYS = {"onprem": "192.0.2.0/24", "cloud": "198.51.100.0/24"}
 KEY = base64.b64encode(bytes(32)).decode()
@@ -52,27 +49,11 @@ CREDENTIALS = JoinFacts(
     control_plane=True,
 )
 
-Variables = dict[str, dict[str, Any]]
-
 
 @pytest.fixture(autouse=True)
 def empty_home(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """The examples name a kubeconfig there."""
     monkeypatch.setenv("HOME", str(tmp_path))
-
-
-def load(directory: Path) -> tuple[Groups, Variables]:
-    """The groups of an inventory, and each host's variables as Ansible resolves them."""
-    loader = DataLoader()
-    inventory = InventoryManager(loader=loader, sources=[str(directory)])
-    manager = VariableManager(loader=loader, inventory=inventory)
-    members = inventory.get_groups_dict()
-    variables: Variables = {}
-    for host in inventory.get_hosts():
-        given = manager.get_vars(host=host, include_hostvars=False)
-        templar = Templar(loader=loader, variables=given)
-        variables[host.name] = {name: templar.template(value) for name, value in given.items() if name.startswith(PREFIX) or name == "ansible_host"}
-    return Groups(*(members.get(group, []) for group in ("control_planes", "workers", "proxies"))), variables
 
 
 def dual_stack(host: str, address: str) -> dict[str, Any]:

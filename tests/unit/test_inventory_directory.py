@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from .task_files import FILES, read, tasks
+from builders.task_files import FILES, read, tasks
 
 ROOT = Path(__file__).resolve().parents[2]
 VISIBLE = re.compile(r"""inventory_dir (?:}+|~ ['"])/[^.]""")

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 
-from .ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 TASKS = Path(__file__).parents[2] / "playbooks/tasks"
 GUARD = "quorum.kubeadm.stored_encryption"

@@ -5,29 +5,12 @@
 
 from __future__ import annotations
 
-import ast
 import re
 from graphlib import TopologicalSorter
-from pathlib import Path
 
 import pytest
 
-PLUGINS = Path(__file__).parents[2] / "plugins"
-PREFIX = "ansible_collections.quorum.kubeadm.plugins."
-
-
-def imported_by(path):
-    """Return the dotted names below plugins/ that a file imports at run time."""
-    names = set()
-    statements = ast.parse(path.read_text(encoding="utf-8")).body
-    running = [node for node in statements if not (isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING")]
-    for node in ast.walk(ast.Module(running, [])):
-        if isinstance(node, ast.ImportFrom):
-            assert not node.level, f"{path} has a relative import"
-            names |= {f"{node.module}.{alias.name}" for alias in node.names}
-        elif isinstance(node, ast.Import):
-            names |= {alias.name for alias in node.names}
-    return {name.removeprefix(PREFIX) for name in names if name.startswith(PREFIX)}
+from builders.layout import PLUGINS, imported_by
 
 
 @pytest.fixture(name="imports", scope="module")

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from .ansible_programs import run_without_modules
+from builders.ansible_programs import run_without_modules
 
 pytestmark = pytest.mark.interfaces
 

@@ -15,7 +15,7 @@ from types import ModuleType
 
 import pytest
 
-from .needs import ROOT
+from builders.needs import ROOT
 
 
 @pytest.fixture(name="tools")
@@ -127,8 +127,8 @@ def test_no_cases(case): pass
 def test_a_skip_is_named_or_is_a_failure(tmp_path, no_skips, status, said):
     program(tmp_path / "tests/unit/test_some.py", SKIPS)
     program(tmp_path / "tests/unit/test_whole_file.py", "import pytest\npytest.importorskip('no_such_module')")
-    for name in ("pyproject.toml", "tests/unit/conftest.py", "tests/unit/needs.py"):
-        shutil.copy(ROOT / name, tmp_path / name)
+    for name in ("pyproject.toml", "tests/unit/conftest.py", "tests/unit/builders/needs.py"):
+        program(tmp_path / name, (ROOT / name).read_text())
     (tmp_path / "collections").symlink_to(ROOT / "collections")
     command = [sys.executable, "-m", "pytest", "--continue-on-collection-errors", "--color=no", "--basetemp=temporary"]
     environment = {**os.environ, "QUORUM_NO_SKIPS": no_skips, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}

@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-import ast
 import re
-from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs import PACKAGES
 
-ROOT = Path(__file__).parents[2]
+from builders.named_commands import ROOT, messages
+
 # Essential packages, systemd, the package manager, and what the requirements and node_info demand.
 ON_EVERY_SYSTEM = """
     apt apt-cache apt-get apt-mark bash cat cd chmod command cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
@@ -62,17 +61,6 @@ def installed():
     """What the roles take from a bundle, as from the packages of the same programs, and what the plan installs."""
     roles = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/*/*.yml"))
     return {*re.findall(r"src: bin/([\w-]+), dest: /usr", roles), *PACKAGES}
-
-
-def messages(path):
-    """The strings of a Python file, without docstrings."""
-    tree = ast.parse(path.read_text(encoding="utf-8"))
-    docstrings = {node.value for node in ast.walk(tree) if isinstance(node, ast.Expr)}
-    for node in ast.walk(tree):
-        if isinstance(node, ast.JoinedStr):
-            yield "".join(part.value if isinstance(part, ast.Constant) else "X" for part in node.values)
-        elif isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in docstrings:
-            yield node.value
 
 
 def named():

@@ -9,7 +9,7 @@ import re
 
 import yaml
 
-from .ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 # Closing takes two seconds, and the proxy `idle` has no connections.
 SSH = r"""#!/bin/sh

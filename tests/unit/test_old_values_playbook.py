@@ -12,14 +12,15 @@ from typing import Any
 import pytest
 import yaml
 
-from . import test_lost_connections as stubs
+from builders import lost_connections as stubs
+from builders.task_files import ROOT
 
 PLAYBOOK = "rotate_encryption_key.yml"
 PLAIN = {"secrets": [{"kind": "identity", "name": "", "mark": ""}]}
 
 
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, found: list[str]) -> Any:
-    shutil.copytree(stubs.ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
+    shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
     answer = {"prefix": "/registry", "found": found, "moment": [1, 2]}
     monkeypatch.setattr(stubs, "ANSWER", {**stubs.ANSWER, **answer})
     hosts = stubs.inventory([90, 91])

@@ -19,7 +19,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS, ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
-from .task_files import FILES, ROOT, included, plays_of, read, tasks
+from builders.task_files import FILES, ROOT, included, plays_of, read, tasks
 
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 WIRING = [path for directory in ("playbooks", "roles") for path in sorted((ROOT / directory).rglob("*")) if path.suffix in (".yml", ".j2")]

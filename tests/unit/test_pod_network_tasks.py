@@ -8,9 +8,9 @@ import json
 import pytest
 import yaml
 
-from .ansible_programs import run_without_modules
-from .plugins.plugin_utils.test_cluster_plan import plan
-from .task_files import ROOT
+from builders.ansible_programs import run_without_modules
+from builders.cluster_plan import plan
+from builders.task_files import ROOT
 
 MANIFEST = str(ROOT / "molecule/calico/files/calico.yaml")
 WORKLOADS = [{"kind": "DaemonSet", "namespace": "kube-system", "name": "calico-node"}]

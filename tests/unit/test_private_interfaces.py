@@ -21,8 +21,8 @@ from ansible.parsing.vault import VaultSecret
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import forks, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces, secrecy
 
-from .ansible_programs import run_in
-from .task_files import ROOT
+from builders.ansible_programs import run_in
+from builders.task_files import ROOT
 
 pytestmark = pytest.mark.interfaces
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.tests import reference_pages
 from ansible_collections.quorum.kubeadm.tests.long.files import list_files
 from ansible_collections.quorum.kubeadm.tests.long.harness import listings
 
-from .machines import lay_out
+from builders.machines import lay_out
 
 ROOT = Path(__file__).parents[2]
 TABLE = listings.by_pattern(STORED)

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
 
-from .task_files import ROOT
+from builders.task_files import ROOT
 
 PREFIX = "quorum.kubeadm."
 DIRECTORIES = ("playbooks", "roles", "molecule", "lab", "bench", "tests/long")

@@ -10,7 +10,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from .task_files import ROOT, arguments, read
+from builders.task_files import ROOT, arguments, read
 
 
 @pytest.mark.parametrize(

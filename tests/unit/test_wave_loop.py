@@ -9,8 +9,8 @@ import json
 
 import yaml
 
-from .ansible_programs import CONFIGURATION, run_without_modules
-from .test_lost_connections import FIRST, inventory
+from builders.ansible_programs import CONFIGURATION, run_without_modules
+from builders.lost_connections import FIRST, inventory
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
 SSH = r"""#!/bin/sh

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from .ansible_programs import COLLECTIONS
+from builders.ansible_programs import COLLECTIONS
 
 # Stands in for ssh: records its arguments and whether it is asked to prepare files, and fails like sudo.
 SSH = """#!/bin/sh

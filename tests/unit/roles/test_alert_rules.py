@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring import dashboard
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring.files import RULES_SOURCE
 
-from ..needs import need
+from builders.needs import need
 
 DOCS = Path(__file__).parents[3] / "docs/operations"
 ALERTS = [rule for rule in yaml.safe_load(RULES_SOURCE.read_text())["groups"][0]["rules"] if "alert" in rule]

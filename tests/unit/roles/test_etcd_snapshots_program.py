@@ -20,7 +20,8 @@ from jinja2 import Environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import scheduled_snapshots, snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock
-from ansible_collections.quorum.kubeadm.tests.unit.plugins.module_utils.test_snapshot_retention import OF_A_CLUSTER, taken
+
+from builders.snapshot_retention import OF_A_CLUSTER, taken
 
 COPY, FILE = "ansible.builtin.copy", "ansible.builtin.file"
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 
-from .test_timings import ROLES, program_of
+from builders.timings import ROLES, program_of
 
 FIXTURES = Path(__file__).parents[1] / "fixtures/proxy"
 VIP, OWN = "192.0.2.10", ["192.0.2.80", "fd00::80"]

@@ -9,7 +9,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from .test_timings import ROLES, configured
+from builders.timings import ROLES, configured
 
 
 @pytest.mark.parametrize(("certificate", "tls"), [("", ""), ("a secret", " ssl crt /etc/haproxy/kubernetes-statistics.pem ssl-min-ver TLSv1.2")])

@@ -22,7 +22,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.renewer import OUT_OF_SERVICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import health_requests
 
-from .test_timings import program_of
+from builders.timings import program_of
 
 reporter = program_of("api_health")
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "proxy"

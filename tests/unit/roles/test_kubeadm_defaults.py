@@ -12,7 +12,7 @@ from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_options import init_params, join_params
 
-from ..task_files import ROOT
+from builders.task_files import ROOT
 
 SOCKET = "unix:///run/containerd/containerd.sock"
 RELEASED = {

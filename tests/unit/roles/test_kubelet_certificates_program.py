@@ -25,8 +25,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-
-from ..needs import need
+from builders.needs import need
 
 ROOT = Path(__file__).parents[3]
 SOURCE = ROOT / "roles" / "kubelet_certificates" / "files" / "kubelet_certificates.py"

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
 from ansible_collections.quorum.kubeadm.plugins.modules import proxy_info
 
-from .test_timings import configured
+from builders.timings import configured
 
 ROOT = Path(__file__).parents[3]
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.service_watch import DOWN, GONE, READY, TERMINATING
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import shifted
 
-from .test_procedure_report import report
+from builders.procedure_report import report
 
 pytestmark = pytest.mark.usefixtures("printed")
 

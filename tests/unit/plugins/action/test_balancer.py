@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify 
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
-from .conftest import run_action
+from builders.actions import run_action
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "balancer"
 VARIABLES = {f"{name}_variable": f"__balancer_test_{name}" for name in ("opened", "probed", "closed")}

@@ -14,8 +14,8 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.action import bundle_files, bundle_images
 
-from ...samples import image_archive
-from .conftest import run_action
+from builders.actions import run_action
+from builders.samples import image_archive
 
 STAGING = "/home/deploy/.ansible/tmp/staging/"
 

@@ -29,12 +29,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.host_needs im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS, ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 
-from ...needs import need
-from ...samples import condition
-from ...signing_keys import keyring
-from ...task_files import ROOT
-from ..plugin_utils.test_cluster_plan import node, plan
-from .conftest import run_action
+from builders.actions import run_action
+from builders.cluster_plan import node, plan
+from builders.needs import need
+from builders.samples import condition
+from builders.signing_keys import keyring
+from builders.task_files import ROOT
 
 DEBIAN = {"id": "debian", "version_id": "12", "packages": "deb"}
 DEPENDS = {"haproxy": "library (>= 1:2)", "iptables": "library (= 1:2)", "keepalived": "", "kmod": "", "library": "", "mount": ""}

@@ -18,8 +18,8 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.look_action import ActionModule
 
-from .conftest import run_action
-from ..plugin_utils.test_cluster_questions import NOTHING
+from builders.actions import run_action
+from builders.cluster_questions import NOTHING
 
 
 class Task:

@@ -14,8 +14,8 @@ import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ...ansible_programs import run_in
-from ...samples import clean_machine
+from builders.ansible_programs import run_in
+from builders.samples import clean_machine
 
 VAULT_PASSWORD = "opens-the-vault"
 ADDRESSES = {"cp1": "198.18.64.11", "cp2": "198.18.64.12", "cp3": "198.18.64.13", "w1": "198.18.64.21"}

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
 
-from .conftest import run_action
+from builders.actions import run_action
 
 PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1"}
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ...ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 PLAN: dict[str, Any] = {
     "inputs": {"name": "kubernetes", "kubernetes_version": "1.37.2", "fetch_kubeconfig_to": "", "pod_network": "calico"},

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify import verdict_action
 
-from .conftest import run_action
+from builders.actions import run_action
 
 PLAN: dict[str, Any] = {
     "primary": "cp1",

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import visits_action
 
-from .conftest import run_action
+from builders.actions import run_action
 
 PLAN: dict[str, Any] = {
     "order": {"control_planes": ["cp3", "cp1", "cp2"], "workers": ["w1", "w2", "w3"]},

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import wave_action
 
-from .conftest import run_action
+from builders.actions import run_action
 
 
 def choose(*, limit=3, allowed=None, drains=True, **words):

@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action, scene_action
 
-from .conftest import run_action
+from builders.actions import run_action
 
 ROUNDS = Path(__file__).parents[2] / "fixtures" / "drill" / "rounds"
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import AT_RISK, BACKEND, HOST, MEMBER, NOT_READY, PROXY, Expectation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.prometheus import Prometheus
 
-from .conftest import run_action
+from builders.actions import run_action
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/drill/prometheus.json").read_text())
 

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 
-from .conftest import run_action
+from builders.actions import run_action
 
 SEEN = json.loads((Path(__file__).parents[2] / "fixtures/drill/worker_powered_off.json").read_text())
 # The capture leaves the reads of the endpoint out.

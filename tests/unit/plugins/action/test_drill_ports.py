@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import beside, table
 
-from .conftest import run_action
+from builders.actions import run_action
 
 PORT, CLOSED = "192.0.2.10:80", (0.01, "request: closed")
 SERVED = [["r", 0.5, 0.6, None], ["w", 0.5, 0.6, None, 1], ["v", 0.6, 1]]

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.action import _drill_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client
 
-from .conftest import run_action
+from builders.actions import run_action
 
 GOOD = [("b", 0.0), ("r", 1.0, 1.1, None), ("w", 1.0, 1.1, None, 1), ("d", 1.0, 1.1, "connect: reset", "cp1")]
 READ, WRITE = ("r", 2.0, 2.1, "null, 401", None), ("w", 2.0, 2.1, "write: 403", 2)

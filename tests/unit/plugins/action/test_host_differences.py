@@ -9,9 +9,10 @@ import json
 
 import yaml
 
-from ...ansible_programs import run_in
-from ...task_files import ROOT, read
-from ..plugin_utils.test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan
+from builders.ansible_programs import run_in
+from builders.cluster_plan import CLUSTER, INPUTS, SIX, living, plan
+from builders.host_differences import EL, member
+from builders.task_files import ROOT, read
 
 # Reports the modules that the host is asked about. A firewall is as it should be on all hosts but cp3.
 LISTING = """
@@ -26,20 +27,6 @@ class ActionModule(_host_differences.ActionModule):
         firewall = module == "host_firewall"
         return {"changed": firewall and task_vars["inventory_hostname"] == "cp3", "missing": False, "warnings": ["ufw is disabled"] * firewall}
 """
-EL = {"id": "rocky", "version_id": "9.6", "packages": "rpm"}
-
-
-def member(found, system):
-    containerd = {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": True, "candidate": None}
-    return {
-        **found,
-        "system": {**found["system"], **system},
-        "containerd": containerd,
-        "kubeadm": {"version": "1.37.2", "package": "kubeadm"},
-        "patches": [],
-        "ca_certificate": "CA",
-        "resolved": {"addresses": ["198.18.64.10"], "hosts_file": ["198.18.64.10"], "stale_copies": []},
-    }
 
 
 def test_which_modules_members_are_compared_by(tmp_path):

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import _host_packages
 
-from .conftest import run_action
+from builders.actions import run_action
 
 # As the modules dnf and dnf5 fail.
 LACKING = {"failed": True, "msg": "Failed to install some of the specified packages", "failures": ["No package cri-tools available."]}

@@ -9,8 +9,8 @@ import json
 from pathlib import Path
 from typing import Any
 
-from ...ansible_programs import run_in
-from ...samples import clean_machine
+from builders.ansible_programs import run_in
+from builders.samples import clean_machine
 
 PLAYBOOK = """
 - hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import machine_reboot
 
-from .conftest import run_action
+from builders.actions import run_action
 
 
 def reboot(command: list[str], seconds: int = 10, **stubs: Any) -> dict[str, Any]:

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import networ
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 
-from .conftest import run_action
+from builders.actions import run_action
 
 LINE = "cp1 and cp2 port 6443 (the API server): no answer, from w1, w2 and cp2; open it"
 

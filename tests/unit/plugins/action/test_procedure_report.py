@@ -13,10 +13,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import procedure_report
-
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.procedure_report import shifted
 
-from .conftest import run_action
+from builders.actions import run_action
+from builders.procedure_report import report
 
 KEPT = json.loads((Path(__file__).parents[2] / "fixtures" / "drill" / "rounds" / "active_router_frozen-01.json").read_text(encoding="utf-8"))
 TEXT = "\n".join(json.dumps(record) for record in KEPT["records"]["w1"])
@@ -26,10 +26,6 @@ BROKEN = next(float(when) for what, when in KEPT["events"] if what == "begin")
 @pytest.fixture(autouse=True)
 def default_callback(monkeypatch):
     monkeypatch.setattr(procedure_report.constants, "DEFAULT_STDOUT_CALLBACK", "default")
-
-
-def report(facts: dict[str, dict[str, Any]], **arguments: Any) -> dict[str, Any]:
-    return run_action(procedure_report, {"visited": list(facts), **arguments}, {"hostvars": facts})
 
 
 def test_a_visit_and_what_it_cost(printed: list[str]) -> None:

@@ -24,7 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.action import _kubeadm_restore, 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import snapshot_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
-from ansible_collections.quorum.kubeadm.tests.unit.plugins.plugin_utils.test_damaged_archives import WHOLE
+
+from builders.damaged_archives import WHOLE
 
 ANSWER = gzip.decompress((Path(__file__).parents[2] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
 SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))

@@ -15,8 +15,8 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorum.kubeadm.plugins.action import _repair_round
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.step_action import StepAction
 
-from ...task_files import FILES, ROOT, read, tasks
-from .conftest import run_action
+from builders.actions import run_action
+from builders.task_files import FILES, ROOT, read, tasks
 
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins.action"
 ACTIONS = {f"quorum.kubeadm.{path.stem}": importlib.import_module(f"{PACKAGE}.{path.stem}") for path in ROOT.glob("plugins/action/*.py")}

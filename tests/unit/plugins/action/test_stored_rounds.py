@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import report_action
 
-from .conftest import run_action
+from builders.actions import run_action
 
 ROUND = Path(__file__).parents[2] / "fixtures/drill/holder_frozen-01.json"
 

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.action import _support_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import support_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 
-from .conftest import run_action
+from builders.actions import run_action
 
 LOG = {"name": "logs/kubelet.log", "kind": "log", "content": "before of-w1 of-prompt after\n"}
 

@@ -14,12 +14,12 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import expectations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import worker_view
 
-from ...ansible_programs import PRELOAD, run_in
-from ...task_files import ROOT, included, read, tasks
-from ..plugin_utils.test_cluster_plan import CLUSTER, INPUTS, SIX, WORKERS, living, plan
-from .test_host_differences import EL, member
+from builders.ansible_programs import PRELOAD, run_in
+from builders.cluster_plan import CLUSTER, INPUTS, SIX, WORKERS, living, plan
+from builders.host_differences import EL, member
+from builders.task_files import ROOT, included, read, tasks
+from builders.worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
 
-COMPARED = ROOT / "playbooks/tasks/site/compared.yml"
 # Writes down what the host is asked. w2 has a patch too many.
 RECORDING = """
 import json, pathlib
@@ -37,8 +37,6 @@ class ActionModule(_host_differences.ActionModule):
         self.asked.append([module, arguments.get("_calls", arguments)])
         return {"differences": [], "files": [{"path": "old.yaml"}] * (task_vars["inventory_hostname"] == "w2")}
 """
-MIRRORS = {"cluster_registry_mirrors": [{"registry": "docker.io", "endpoints": [{"url": "https://mirror.example.org"}]}]}
-NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 # The inputs of all, the variables of w3, its system, and whether it is like the others.
 CASES = {
     "labels": ({"cluster_firewall": "nftables", **MIRRORS}, {"cluster_node_labels": {"rack": "b"}, "node_exporter_address": "{{ unknown }}"}, {}, True),

@@ -22,9 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.layout impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.progress import Text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
 
-from ...ansible_programs import COLLECTIONS
-from ...test_named_commands import ROOT, messages
-from .test_terminal_runs import run
+from builders.ansible_programs import COLLECTIONS
+from builders.named_commands import ROOT, messages
+from builders.terminal_runs import run
 
 SECRET = "hunter2"
 SITE, REBOOT, REPAIR = (f"ansible-playbook quorum.kubeadm.{name}" for name in ("site", "reboot", "repair"))

@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.filter import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
 
-from ...ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 MANIFEST = Path(__file__).parents[4] / "molecule/calico/files/calico.yaml"
 

@@ -14,7 +14,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.lookup import cluster_hosts
 
-from ...ansible_programs import run_in
+from builders.ansible_programs import run_in
 
 ROOT = Path(__file__).parents[4]
 SITE = "quorum.kubeadm.site"

@@ -13,7 +13,8 @@ import jinja2
 import pytest
 import yaml
 from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import LookupModule, program_files
-from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
+
+from builders.machines import lay_out
 
 
 @pytest.mark.parametrize("module", ["_metrics.exporter", "_certificates.renewal.renewer", "_backup.uploads.uploader"])

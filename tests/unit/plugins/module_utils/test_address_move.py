@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import E
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import address, address_move
 
-from ...machines import FIXTURES
+from builders.machines import FIXTURES
 
 OLD, NEW = "198.18.79.11", "198.18.79.111"
 MOVES = {OLD: NEW, "fd00::11": "fd00::a"}

@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, ApiServer
 
-from ...needs import need
+from builders.needs import need
 
 NOT_READY = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]shutdown failed: reason withheld\nreadyz check failed\n"
 

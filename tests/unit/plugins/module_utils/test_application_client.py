@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.service_watch import DOWN, GONE, READY, Slice, Slices, slice_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._probes.applications import applications
 
-from .test_drill_client import JOB, Server, at_once, of, self_signed  # noqa: F401  # pylint: disable=unused-import
+from builders.drill_client import JOB, Server, at_once, of, self_signed  # noqa: F401  # pylint: disable=unused-import
 
 pytestmark = pytest.mark.needs("linux")
 

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, component_restarts, kubelet, kubelet_server, static_pods
 
-from .test_static_pods import FIXTURES, IN_POD, lay_out, write
+from builders.static_pods import FIXTURES, IN_POD, lay_out, write
 
 pytestmark = pytest.mark.needs("linux")
 

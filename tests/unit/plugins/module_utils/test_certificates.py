@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certi
     validity,
 )
 
-from ...needs import need
+from builders.needs import need
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 CA = (FIXTURES / "ca.crt").read_text()

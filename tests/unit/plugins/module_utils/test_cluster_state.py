@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import bootstrap_tokens, make_certificate_key, make_token, revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
 
-from ...machines import objects
+from builders.machines import objects
 
 NODES, OBJECTS = objects("cluster/nodes.json"), objects("cluster/objects.json")
 CERTIFICATES = {"kind": "Secret", "type": "Opaque", "metadata": {"name": "kubeadm-certs"}, "data": {"ca.key": "c2VjcmV0"}}

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import connections
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
-from ..modules.authority import authority, served
+from builders.authority import authority, served
 
 OURS = authority("etcd-ca")
 

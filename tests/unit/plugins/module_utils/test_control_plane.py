@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import contro
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 FILES = {"admin.conf": "admin.conf", "pki/ca.crt": "ca.crt", "manifests/kube-apiserver.yaml": "kube-apiserver.yaml"}
 

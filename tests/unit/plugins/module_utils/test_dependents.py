@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.depen
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.dependents.search import TOKEN_TYPE, find_dependents, parse_since
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api
 
-from ...machines import CAPTURED, objects
+from builders.machines import CAPTURED, objects
 
 KEY = ec.generate_private_key(ec.SECP256R1())
 LATER = "2030-01-01T00:00:00Z"

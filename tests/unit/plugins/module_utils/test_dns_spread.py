@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
-from .test_addons import Cluster, crashing, pod
+from builders.addons import Cluster, crashing, pod
 
 TOGETHER = [pod("kube-dns"), pod("kube-dns")]
 APART = [pod("kube-dns"), pod("kube-dns", "cp2")]

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import client, leaders
 
-from .test_drill_client import Loop
+from builders.drill_client import Loop
 
 pytestmark = pytest.mark.needs("linux")
 

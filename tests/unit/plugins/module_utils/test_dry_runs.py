@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.we
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import identity, last_warning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 
-from ...machines import FIXTURES
+from builders.machines import FIXTURES
 
 
 def recorded(name):

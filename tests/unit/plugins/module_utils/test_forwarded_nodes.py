@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarded_nodes import RECOVERING, Forwarder
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import forwarded_node
 
-from ...machines import FIXTURES
+from builders.machines import FIXTURES
 
 
 class Proxy:

@@ -11,8 +11,8 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_given, time_left
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
 
-from ...company import Issued
-from ...machines import lay_out
+from builders.company import Issued
+from builders.machines import lay_out
 
 PKI = "etc/kubernetes/pki"
 ROOT = Issued("root", days=(-1, 900))

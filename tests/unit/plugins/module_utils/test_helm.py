@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm.releases import ORIGIN, Wanted, decide, parse_revisions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
-from ...machines import objects
+from builders.machines import objects
 
 WANTED = Wanted("registry", "samples", "oci://example.org/charts/sample", "v1.0.0")
 

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfigurati
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.modules import join_credentials, kubeadm_images
 
-from ...machines import CAPTURED, lay_out
+from builders.machines import CAPTURED, lay_out
 
 UNIT, FLAGS = "etc/systemd/system/kubelet.service", "var/lib/kubelet/kubeadm-flags.env"
 CRIO = "unix:///var/run/crio/crio.sock"

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import keeping_advertisements, sysctl_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import loopback
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 FORWARDING, ACCEPT = {"net.ipv6.conf.all.forwarding": "1"}, "net/ipv6/conf/eth0/accept_ra"
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_op
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config, kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init, kubeadm_join
 
-from ..modules.conftest import module_runner  # noqa: F401  # pylint: disable=unused-import
+from builders.modules import module_runner  # noqa: F401  # pylint: disable=unused-import
 
 ROOT = Path(__file__).parents[4]
 RELEASED = json.loads((ROOT / "tests/unit/fixtures/simple_kubeadm_options.json").read_text(encoding="utf-8"))

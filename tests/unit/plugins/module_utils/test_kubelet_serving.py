@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 CERTIFICATE = (Path(__file__).parents[2] / "fixtures" / "node" / "kubelet-client.crt").read_text()
 PKI = "var/lib/kubelet/pki"

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import Condition, barred, firewall, read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import POD_INTERFACES, is_pod_interface
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 MODPROBE = {"br_netfilter": 1, "overlay": 0}
 

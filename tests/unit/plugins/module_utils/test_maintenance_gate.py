@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import api_server_problems, etcd_verdict, majority, others_serve
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.node_serving import behind, node_problems, when_booted, when_started
 
-from ...machines import objects
+from builders.machines import objects
 
 NODES = objects("drain/nodes.json")
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_MARK, ApiServer, State
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 CLIENT = "var/lib/kubelet/pki/kubelet-client-current.pem"
 WORKER = {"etc/kubernetes/pki/ca.crt": "ca.crt", "etc/kubernetes/kubelet.conf": "kubelet.conf", CLIENT: "kubelet-client.crt"}

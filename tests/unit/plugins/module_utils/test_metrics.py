@@ -21,7 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import E
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.procedure_lease import borrowed, lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors, exporter, exposition, listeners
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
-from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
+
+from builders.machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 ETCD = json.loads((FIXTURES / "cluster/etcd_upkeep.json").read_text())

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_
     time_left,
 )
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 CAPTURED: dict[str, Any] = json.loads((FIXTURES / "certificates" / "kubeadm_1.37.2.json").read_text())

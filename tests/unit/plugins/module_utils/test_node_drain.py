@@ -28,7 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain i
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_node
 
-from ...machines import objects
+from builders.machines import objects
 
 PODS = {pod["metadata"]["name"]: pod for pod in objects("drain/pods.json")}
 WEB = [pod for name, pod in PODS.items() if name.startswith("web-")]

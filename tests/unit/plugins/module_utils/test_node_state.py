@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
     read_traces,
 )
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.object_
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 
-from ..modules.authority import authority, served
+from builders.authority import authority, served
 
 
 class Server:

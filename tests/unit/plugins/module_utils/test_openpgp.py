@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.openpgp import NEVER, expiry, read_keys
 
-from ...signing_keys import keyring
+from builders.signing_keys import keyring
 
 
 @pytest.fixture(name="gpg", scope="module")

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 OWN = {"192.0.2.21", "2001:db8::21"}
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.placement import ANTI_AFFINITY, PORTS, SELECTOR, VOLUME, Placement
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import read_survey
 
-from ...scheduled import HOSTNAME, REQUIRED, ZONE, apart, budget, claim, cpu, lists, local_volume, node, pod, terms
+from builders.scheduled import HOSTNAME, REQUIRED, ZONE, apart, budget, claim, cpu, lists, local_volume, node, pod, terms
 
 CPU = "Insufficient cpu"
 SIDECAR = cpu("600m", restartPolicy="Always")

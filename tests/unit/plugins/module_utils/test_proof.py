@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import cana
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.client import NO_ANSWER, Reply
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.credentials import ADMINISTRATOR, OLDER_TOKEN, POD
 
-from ..plugin_utils.test_kubeadm_settings import MANIFEST, manifest
+from builders.kubeadm_settings import MANIFEST, manifest
 
 OWN, PEER = ApiServer("192.0.2.11", 6443), ApiServer("192.0.2.12", 6443)
 UNAUTHORIZED, FORBIDDEN = Reply(401, {"message": "Unauthorized"}), Reply(403, {"message": "forbidden"})

@@ -18,13 +18,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import reader, remedy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.files import diagnose
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.constraints import CLIENT, SERVER
 
-from ...company import Issued, constraints
-from . import test_repair_files
-from .test_repair_files import CLUSTER, causes, edit, found, host, problems, repair, run_in
-from .test_verification import CLIENT, SERVER, leaf, usages
+from builders import repair_files
+from builders.company import Issued, constraints
+from builders.repair_files import CLUSTER, causes, edit, found, host, problems, repair, run_in
+from builders.signed_certificates import leaf, usages
 
-BUILT, MAKE = test_repair_files.fixture_built, test_repair_files.fixture_make
+BUILT, MAKE = repair_files.fixture_built, repair_files.fixture_make
 NAMES = ["kubernetes", "kubernetes.default.svc", "10.96.0.1", "api.lab.test", "192.0.2.1"]
 
 

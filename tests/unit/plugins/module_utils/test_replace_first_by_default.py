@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import REVISION, released
 
-from .test_paced_drain import World, owned_by
-from .test_pod_restart import Cluster
+from builders.paced_drain import World, owned_by
+from builders.pod_restart import Cluster
 
 DEFAULT: dict[str, Any] = {"replace_first": True, "fall_back": True}
 Change = Callable[[Any], object]

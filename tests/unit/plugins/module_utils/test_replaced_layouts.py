@@ -24,8 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, classify, read_traces
 
-from ...machines import lay_out
-from .test_restored_node import FIXTURES, SNAPSHOT, control_plane
+from builders.machines import lay_out
+from builders.restored_node import FIXTURES, SNAPSHOT, control_plane
 
 ETCD = (FIXTURES / "node/etcd.yaml").read_text()
 MOVED = ETCD.replace("      path: /var/lib/etcd\n", "      path: /var/lib/etcd-restored\n")

@@ -23,27 +23,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ETCD_MANIFEST, classify, read_traces
 
-from ...machines import lay_out
+from builders.machines import lay_out
+from builders.restored_node import FIXTURES, MANIFEST, SNAPSHOT, control_plane
 
-FIXTURES = Path(__file__).parents[2] / "fixtures"
-MANIFEST = FIXTURES / "node" / "kube-apiserver.yaml"
-ANSWER = gzip.decompress((FIXTURES / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
-SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))
 DATABASE, TIMED = "/var/lib/etcd/member/snap/db", "/var/lib/quorum.kubeadm/snapshots/timer-a.db"
-
-
-def control_plane(root: Path, encrypted: bool = False) -> None:
-    """Lay out the files that all control planes share, and a manifest."""
-    manifest = MANIFEST.read_text()
-    if encrypted:
-        manifest = manifest.replace("    - --enable-admission", "    - --encryption-provider-config=/etc/kubernetes/encryption.yaml\n    - --enable-admission")
-        (root / "etc/kubernetes").mkdir(parents=True, exist_ok=True)
-        (root / "etc/kubernetes/encryption.yaml").write_text("keys")
-    for path, text in {**{path: path for path in shared_keys.SHARED}, "etc/kubernetes/manifests/kube-apiserver.yaml": manifest}.items():
-        (root / path).parent.mkdir(parents=True, exist_ok=True)
-        (root / path).write_text(text)
-    (root / "var/lib/etcd/member/snap").mkdir(parents=True)
-    (root / "var/lib/etcd/member/snap/db").write_text("data")
 
 
 def test_the_keys_of_encryption_at_rest_belong_to_them(tmp_path: Path) -> None:

@@ -22,8 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.rotat
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CA_CERTIFICATE, KUBELET_CERTIFICATE, KUBERNETES, MANIFESTS, PKI
-from ansible_collections.quorum.kubeadm.tests.unit.company import Issued, constraints
-from ansible_collections.quorum.kubeadm.tests.unit.needs import BUNDLE, need
+
+from builders.company import Issued, constraints
+from builders.needs import BUNDLE, need
 
 CLUSTER = {"encryptionAlgorithm": "ECDSA-P256", "kubernetesVersion": "v1.37.2", "controlPlaneEndpoint": "api.lab.test:16443"}
 INIT = {"localAPIEndpoint": {"advertiseAddress": "198.18.64.11"}, "nodeRegistration": {"name": "cp1", "criSocket": "unix:///run/containerd/containerd.sock"}}

@@ -17,17 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import snap
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import NoRoomError, SnapshotError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import replaced, require_room_for_pods, require_usable, thinned
 
-from .test_restored_node import FIXTURES, SNAPSHOT
+from builders.restored_node import FIXTURES, SNAPSHOT
+from builders.snapshot_retention import OF_A_CLUSTER, taken
 
-OF_A_CLUSTER = gzip.decompress((FIXTURES / "restore/encrypted.db.gz").read_bytes())
 RESTORED = gzip.decompress((FIXTURES / "restore/restored.db.gz").read_bytes())
-
-
-def taken(directory: Path, day: int, content: bytes = OF_A_CLUSTER) -> Path:
-    path = directory / f"timer-202611{day:02}T000000Z.db"
-    path.write_bytes(content)
-    os.utime(path, (day, day))
-    return path
 
 
 def test_the_oldest_go_also_from_before_a_restore(tmp_path: Path) -> None:

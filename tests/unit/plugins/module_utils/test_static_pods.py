@@ -19,30 +19,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer, flag
 
+from builders.static_pods import FIXTURES, lay_out, write
+
 pytestmark = pytest.mark.needs("linux")
 
-FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
-# As the kernel tells it of a container of the kubelet, cgroup v1 and v2.
-IN_POD = "9:name=systemd:/kubepods/burstable/podc4493bc55a43325fe1ea36d285b2cb34/c7642005fd81\n"
 IN_POD_V2 = "0::/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod9cee.slice/cri-containerd-753af813.scope\n"
 APISERVER = ["kube-apiserver", "--tls-cert-file=/etc/kubernetes/pki/apiserver.crt", "--audit-log-path=/var/log/audit.log", "--secure-port=6443"]
-
-
-def lay_out(root: Path, pid: int, command: list[str], age: float, cgroup: str = IN_POD) -> None:
-    process = root / "proc" / str(pid)
-    process.mkdir(parents=True)
-    (process / "cmdline").write_text("\0".join(command) + "\0")
-    (process / "cgroup").write_text(cgroup)
-    ticks = int((time.clock_gettime(time.CLOCK_BOOTTIME) - age) * os.sysconf("SC_CLK_TCK"))
-    # A name may hold what separates fields.
-    (process / "stat").write_text(f"{pid} (kube) (x) S 1163 1185 1185 0 -1 4194560 90 0 0 0 5 6 0 0 20 0 13 0 {ticks} 1312165888 84311 18446744073709551615\n")
-
-
-def write(root: Path, path: str, age: float, text: str = "") -> None:
-    target = root / path
-    target.parent.mkdir(parents=True, exist_ok=True)
-    target.write_text(text)
-    os.utime(target, (time.time() - age, time.time() - age))
 
 
 @pytest.fixture(name="node")

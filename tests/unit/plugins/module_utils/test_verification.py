@@ -5,19 +5,16 @@
 
 from __future__ import annotations
 
-import ipaddress
-
 import pytest
-from cryptography import x509
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.constraints import CLIENT, SERVER, forbidden, with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.verification import rejection
 
-from ...company import MIDDLE, OWN, ROOT, SIBLING, Issued, constraints
+from builders.company import MIDDLE, OWN, ROOT, SIBLING, Issued, constraints
+from builders.signed_certificates import leaf, usages
 
-USAGES = {SERVER: x509.ExtendedKeyUsageOID.SERVER_AUTH, CLIENT: x509.ExtendedKeyUsageOID.CLIENT_AUTH, "any": x509.ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
 # Permitted, excluded, the names that Go 1.26 accepts, and those that it rejects.
 CONSTRAINTS = [
     (["lab.test"], [], ["lab.test", "API.Lab.test", "a.b.lab.test", "*.lab.test", "10.0.0.1"], ["slab.test", "test", "lab.test.org", "*.test"]),
@@ -29,15 +26,6 @@ CONSTRAINTS = [
     (["fd00::/8", "127.0.0.0/8"], ["fd00:1::/32"], ["fd00::1", "127.0.0.1"], ["fd00:1::1", "::1"]),
     ([], ["0.0.0.0/0"], ["::1"], ["192.0.2.1"]),
 ]
-
-
-def usages(*names):
-    return x509.ExtendedKeyUsage([USAGES[name] for name in names])
-
-
-def leaf(issuer, names=("api.lab.test", "10.0.0.1"), *extensions, **more):
-    general = [x509.IPAddress(ipaddress.ip_address(name)) if name[0].isdigit() or ":" in name else x509.DNSName(name) for name in names]
-    return Issued("server", issuer, x509.BasicConstraints(False, None), x509.SubjectAlternativeName(general), *extensions, **more)
 
 
 @pytest.mark.parametrize(("permitted", "excluded", "accepted", "rejected"), CONSTRAINTS)

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_locks
 from ansible_collections.quorum.kubeadm.plugins.modules import _apt_packages as apt_packages, _package_manager as package_manager
 
-from ...signing_keys import keyring
+from builders.signing_keys import keyring
 
 pytestmark = pytest.mark.needs("apt-get")
 HOLD = "import fcntl, sys; lock = open(sys.argv[1], 'a'); fcntl.lockf(lock, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"

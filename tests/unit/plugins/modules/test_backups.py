@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 pytestmark = pytest.mark.usefixtures("everything_is_roots")
 

@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps 
 from ansible_collections.quorum.kubeadm.plugins.modules import _balancer_listener as listener_module
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import balancer_probe
 
-from .authority import Authority, authority, served
+from builders.authority import Authority, authority, served
 
 pytestmark = pytest.mark.needs("linux")
 

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import Units
 from ansible_collections.quorum.kubeadm.plugins.modules import bundle_files
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 SUMS = {name: hashlib.sha256(name.encode()).hexdigest() for name in ("kubelet", "kubeadm")}
 

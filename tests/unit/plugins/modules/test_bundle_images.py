@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import bundle_images
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 pytestmark = pytest.mark.needs("linux")
 

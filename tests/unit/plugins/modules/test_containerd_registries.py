@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.registries import DIRECTORY, described
 from ansible_collections.quorum.kubeadm.plugins.modules import containerd_registries
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 CA = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----"
 KEY = "-----BEGIN EC PRIVATE KEY-----\nnot-for-print\n-----END EC PRIVATE KEY-----"

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_upload
 
-from ...machines import objects
+from builders.machines import objects
 
 
 class Cluster:

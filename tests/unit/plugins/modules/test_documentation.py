@@ -22,7 +22,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 
-from ..action.conftest import run_action
+from builders.actions import run_action
 
 ROOT = Path(__file__).parents[4]
 PLUGINS = "ansible_collections.quorum.kubeadm.plugins"

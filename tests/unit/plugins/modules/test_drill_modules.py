@@ -18,7 +18,7 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 
-from .conftest import SHOWS_ARGUMENTS
+from builders.modules import SHOWS_ARGUMENTS
 
 pytestmark = pytest.mark.needs("linux")
 

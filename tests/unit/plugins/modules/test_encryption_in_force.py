@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_se
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.steps.encryption_in_force import wait
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "encryption"
 METRICS = (FIXTURES / "metrics.txt").read_text(encoding="utf-8")

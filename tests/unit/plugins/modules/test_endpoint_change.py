@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backup
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.steps import endpoint_config_maps, endpoint_kubeconfigs, old_endpoint, old_proxy
 
-from ...machines import CAPTURED, lay_out
+from builders.machines import CAPTURED, lay_out
 
 NEW = "https://new.lab.test:16443"
 MANIFEST = CAPTURED["kube-apiserver.yaml"]

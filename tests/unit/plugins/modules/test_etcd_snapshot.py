@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import exclusively
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_snapshot
 
-from ..module_utils.test_snapshot_retention import OF_A_CLUSTER
-from .conftest import RunModule
+from builders.modules import RunModule
+from builders.snapshot_retention import OF_A_CLUSTER
 
 
 @pytest.mark.needs("linux")

@@ -25,10 +25,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_etcd
 from ansible_collections.quorum.kubeadm.plugins.modules import _authority_keys, join_credentials, kubeadm_init, kubeadm_upgrade
 
-from ...machines import CAPTURED, FIXTURES, lay_out
-from .authority import authority, served
-from .test_kubeadm_certificates import Machine
-from .test_kubeadm_init import PARAMS, Kubeadm
+from builders.authority import authority, served
+from builders.kubeadm_certificates import Machine
+from builders.kubeadm_init import PARAMS, Kubeadm
+from builders.machines import CAPTURED, FIXTURES, lay_out
 
 CA = CAPTURED["ca.crt"]
 URL = "https://198.18.64.51:2379"

@@ -14,7 +14,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.quorum.kubeadm.plugins.modules import _file_part as file_part
 
-from .conftest import SHOWS_ARGUMENTS
+from builders.modules import SHOWS_ARGUMENTS
 
 CONTENT = base64.b64encode(gzip.compress(b"all Secrets of the cluster")).decode()
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import JOURNAL
 from ansible_collections.quorum.kubeadm.plugins.modules import interrupted_packages
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 
 def test_only_what_was_killed_is_completed(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drift import kubeadm_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 MANIFEST = "etc/kubernetes/manifests/kube-apiserver.yaml"
 CONTROL_PLANE = Described({"certificatesDir": "/etc/kubernetes/pki"}, {}, {}, {}, [], True)

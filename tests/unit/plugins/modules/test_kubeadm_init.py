@@ -8,8 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import shutil
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -21,54 +20,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import membership
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init
 
-from ...company import OWN, ROOT, SIBLING
-from ...machines import lay_out
+from builders.company import OWN, ROOT, SIBLING
+from builders.kubeadm_init import FIXTURES, PARAMS, SAID, Kubeadm, Node
+from builders.machines import lay_out
 
-FIXTURES = Path(__file__).parents[2] / "fixtures"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
-SAID = (FIXTURES / "kubeadm_output" / "captured" / "v1.37.2-init-withheld.txt").read_text()
-Node = Callable[[str], Path]
-
-PARAMS: dict[str, Any] = {
-    "cluster_configuration": {
-        "kubernetesVersion": "v1.37.2",
-        "controlPlaneEndpoint": "api.lab.test:16443",
-        "apiServer": {"extraArgs": [{"name": "shutdown-delay-duration", "value": "5s"}]},
-    },
-    "init_configuration": {"localAPIEndpoint": {"advertiseAddress": "198.18.79.11"}, "nodeRegistration": {"ignorePreflightErrors": ["Swap"]}},
-    "kubelet_configuration": {"failSwapOn": False},
-    "kube_proxy_configuration": {"mode": "nftables"},
-    "certificate_key": None,
-    "upload_certificates": True,
-    "reset": False,
-    "kubeconfig": None,
-}
-
-
-class Kubeadm:
-    """A kubeadm that leaves on the node what the real one leaves."""
-
-    def __init__(self, node: Node, init: Result = Result(0, SAID, "")) -> None:
-        self.node = node
-        self.init = init
-        self.calls: list[str] = []
-        self.documents: list[list[dict[str, Any]]] = []
-        self.found: list[list[str]] = []
-
-    def __call__(self, argv: Sequence[str], stdin: str | None = None) -> Result:
-        root = self.node("clean")
-        self.calls.append(" ".join(argv[1:]))
-        self.documents.append([json.loads(part) for part in (stdin or "").split("---\n") if part])
-        self.found.append(sorted(str(path.relative_to(root / "etc/kubernetes")) for path in (root / "etc/kubernetes").rglob("*") if path.is_file()))
-        if argv[1] == "reset":
-            for target in (root / "etc/kubernetes" / path for path in ("manifests", "kubelet.conf", "admin.conf")):
-                shutil.rmtree(target) if target.is_dir() else target.unlink(missing_ok=True)
-            return Result(0, "", "")
-        if argv[1:5] == ["init", "phase", "certs", "ca"]:
-            self.node("authority")
-            return Result(0, '[certs] Generating "ca" certificate and key\n', "")
-        self.node("control_plane")
-        return self.init
 
 
 @pytest.fixture(name="kubeadm")

@@ -19,7 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upgrade
 from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_upgrade import OLD_MANIFESTS, Refused, Stopped
-from ansible_collections.quorum.kubeadm.tests.unit.plugins.modules.authority import admin_conf, authority, served
+
+from builders.authority import admin_conf, authority, served
 
 Node = Callable[[str], Path]
 OLD, NEW = "1.37.2", "1.38.0"

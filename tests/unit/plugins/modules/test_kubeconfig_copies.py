@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeconfig_copies import find_copies, remove_logins, replace_copies_of, update_copies
 
-from .authority import admin_conf, authority, served
+from builders.authority import admin_conf, authority, served
 
 CA, NAME, BEGIN = authority("kubernetes"), "CN=kubernetes-admin,O=kubeadm:cluster-admins", "-----BEGIN CERTIFICATE"
 ADMIN, EXPIRED, VIEWER = admin_conf(CA.pem, served(NAME, CA, [])), served(NAME, CA, [], -1), served("viewer", CA, [])

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import Verdict, leaderless
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps import maintenance_gate
 
-from ...machines import objects
+from builders.machines import objects
 
 LEASES = objects("drain/leases.json")
 

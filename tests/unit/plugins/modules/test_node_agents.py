@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import node_agents, pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import KUBE_PROXY, MANAGER
 
-from .test_dns_and_api import Cluster, captured
+from builders.dns_and_api import Cluster, captured
 
 IDLE, PING, MARKER = "HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP2_PING_TIMEOUT_SECONDS", "quorum.kubeadm/ping-timeouts"
 

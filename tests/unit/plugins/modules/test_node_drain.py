@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 
-from ...machines import objects
+from builders.machines import objects
 
 REFUSED = "Error from server (TooManyRequests): Cannot evict pod as it would violate the pod's disruption budget.\n"
 OURS = ("quorum.kubeadm/maintenance", "quorum.kubeadm/cordoned-by", "quorum.kubeadm/evicted", "quorum.kubeadm/daemon-sets")

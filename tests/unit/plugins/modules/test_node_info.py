@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
-from ...machines import DEBIAN, lay_out, nothing_special
+from builders.machines import DEBIAN, lay_out, nothing_special
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"

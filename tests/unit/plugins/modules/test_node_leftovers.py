@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import dnf_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.steps import node_leftovers
 
-from ...machines import lay_out
+from builders.machines import lay_out
 
 SECRET, STORE, PAGE = "planted-value", "var/lib/quorum.kubeadm", 4096
 SNAPSHOTS, DATABASE = f"{STORE}/snapshots", "var/lib/containerd/io.containerd.metadata.v1.bolt/meta.db"

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import node_registration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps.node_registration import Outcome, Refused
 
-from ...machines import lay_out, objects
+from builders.machines import lay_out, objects
 
 CP1 = objects("cluster/nodes.json")[0]
 # As a kubelet registers: kubeadm's mark is not among its own labels.

@@ -23,9 +23,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.modules import node_reset
 
-from ...company import OWN
-from ...machines import lay_out
-from .authority import admin_conf, authority, served
+from builders.authority import admin_conf, authority, served
+from builders.company import OWN
+from builders.machines import lay_out
 
 Node = Callable[[str], Path]
 ROLES = Path(__file__).parents[4] / "roles"

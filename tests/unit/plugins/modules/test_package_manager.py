@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, repository_keys
 from ansible_collections.quorum.kubeadm.plugins.modules import apt_source, _package_manager as package_manager
 
-from ...signing_keys import keyring
+from builders.signing_keys import keyring
 
 URL = "https://pkgs.k8s.io/core:/stable:/v1.37"
 SPEC = "Name: kubeadm\nVersion: 1\nRelease: 1\nSummary: nothing\nLicense: none\nBuildArch: noarch\n%description\nnothing\n%files\n"

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_f
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import APT, DNF, is_configured
 from ansible_collections.quorum.kubeadm.plugins.modules import package_proxy
 
-from .conftest import RunModule
+from builders.modules import RunModule
 
 PROXY = "http://ops:not-for-print@proxy.example.org:3128"
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfigurati
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_reconfigure, kubeadm_upload
 from ansible_collections.quorum.kubeadm.plugins.modules import node_marks
 
-from ...machines import objects
+from builders.machines import objects
 
 NODE = {
     "kind": "Node",

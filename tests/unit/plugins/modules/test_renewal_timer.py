@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST
 
-from .test_kubeadm_certificates import Machine
+from builders.kubeadm_certificates import Machine
 
 NOW = datetime.now(timezone.utc).replace(microsecond=0)
 VISIT = ["gate", "leader, drained", "gate, drained", "restart, drained", "back, drained"]

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import key_va
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.modules import stored_encryption
 
-from ...machines import CAPTURED, lay_out
+from builders.machines import CAPTURED, lay_out
 
 OLD, NEW = ({"kind": "secretbox", "name": name, "mark": name} for name in ("key", "key2"))
 KMS = {"kind": "kms", "name": "secrets@/run/kms.sock", "mark": ""}

@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from .authority import authority, served
+from builders.authority import authority, served
 
 OURS, ANOTHER = authority("ours"), authority("another")
 

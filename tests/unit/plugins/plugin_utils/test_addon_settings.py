@@ -27,10 +27,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
 
-from ...machines import FIXTURES
-from ..module_utils.test_edits import MEMORY, Cluster, changed
-from .test_kubeadm_settings import CONSENT, pasted, world
-from .test_verification import healthy
+from builders.edits import MEMORY, Cluster, changed
+from builders.kubeadm_settings import CONSENT, pasted, world
+from builders.machines import FIXTURES
+from builders.verification import healthy
 
 BOTH = ["CoreDNSUnsupportedPlugins", "CoreDNSMigration"]
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.admission import questions, verdict
 
-from .test_cluster_plan import plan
-from .test_obstacles import asked
+from builders.cluster_plan import plan
+from builders.obstacles import asked
 
 
 def test_kubeadms_objects_are_tried_only_with_a_control_plane():

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import copy
 import json
 from dataclasses import replace
 
@@ -20,50 +19,23 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import settin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.kubeadm_fields import merged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, hand_edits, inventory_files, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Facts, RefusedAdoption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import RefusedAdoption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config
 
-from ...machines import FIXTURES
-from ...roles.test_timings import configured
-from .test_uploads import RECIPIENT, S3
+from builders.adoption import ADDRESSES, KEY, VIP, captured, drafted, notes, planner, put, serve, store
+from builders.timings import configured
+from builders.uploads import RECIPIENT, S3
 
-CAPTURED = json.loads((FIXTURES / "adopt/single.json").read_text(encoding="utf-8"))
-ADDRESSES = {"cp1": "198.18.64.11", "w1": "198.18.64.21", "worker-two": "198.18.64.22"}
-VIP, KEY = "198.18.64.10", "bm90IGEgc2VjcmV0OiB0aGUgbGFiIGlzIG9ubHkgaGU="
 API_SERVER = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 PEM = "-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n"
-
-
-def captured():
-    answers = copy.deepcopy(CAPTURED)
-    return Facts(
-        cluster=answers["cluster_info"]["cluster"],
-        connections={host: {"ansible_host": address, "ansible_user": "deploy"} for host, address in ADDRESSES.items()},
-        found={host: answers["node_info"][host]["node"] for host in ADDRESSES},
-        silent={},
-        files={host: answers["adoption_info"][host]["files"] for host in ADDRESSES},
-        defaults=answers["defaults"]["shared"],
-    )
 
 
 @pytest.fixture
 def facts():
     return captured()
-
-
-def put(facts, host, path, content, mode="0600"):
-    facts.files[host][path] = {"content": content, "mode": mode}
-
-
-def store(facts, document="cluster", **fields):
-    documents = facts.cluster["documents"]
-    documents[document] = yaml.safe_dump(merged(yaml.safe_load(documents[document]), fields))
-    facts.cluster["endpoint"] = fields.get("controlPlaneEndpoint", facts.cluster["endpoint"])
 
 
 def add_host(facts, host, address, like):
@@ -80,24 +52,6 @@ def add_control_plane(facts, host, address):
 def silence(facts, host):
     del facts.found[host], facts.files[host]
     facts.silent[host] = "ssh: connect to host x port 22: No route to host"
-
-
-def planner(request):
-    try:
-        return make_plan(request), []
-    except RefusedPlan as refused:
-        return None, list(refused.problems)
-
-
-def drafted(facts):
-    """The draft, which the collection's own checks accept."""
-    description = steps.draft(facts)
-    steps.checked_plan(facts, description, planner)
-    return description
-
-
-def notes(description, verdict):
-    return "\n".join(f"{note['subject']} {','.join(note['hosts'])}: {note['text']}" for note in description.notes if note["verdict"] == verdict)
 
 
 def refusal(function, *arguments):
@@ -238,29 +192,6 @@ def test_who_serves_it_is_recognised(facts, files, process, said):
     description = drafted(facts)
     assert f"endpoint cp1: {said}\n" in notes(description, "stays")
     assert description.get("balancer_test") == ("fail" if process else "skip")
-
-
-def serve(facts, proxies, backends, keepalived=None, **haproxy):
-    """Write what the roles write on proxies, the first of which has the highest priority."""
-    address = {host: facts.connections[host]["ansible_host"] for host in facts.connections}
-    store(facts, controlPlaneEndpoint=f"api.lab.test:{haproxy.get('haproxy_port', 16443)}")
-    for position, host in enumerate(proxies):
-        given = {"haproxy_statistics_address": address[host], "haproxy_statistics_password": "secret", "haproxy_health_port": 16445, **haproxy}
-        put(
-            facts,
-            host,
-            paths.HAPROXY,
-            configured("haproxy", "haproxy.cfg.j2", haproxy_backends=[{"name": one, "address": address[one]} for one in backends], **given),
-        )
-        if keepalived is not None:
-            own = {"address": address[host], "peers": [address[one] for one in proxies if one != host], "priority": 200 - position}
-            variables = {"vip": VIP, "interface": "eth0", "router_id": 36, **own, **keepalived}
-            put(
-                facts,
-                host,
-                paths.KEEPALIVED,
-                configured("keepalived", "keepalived.conf.j2", **{f"keepalived_{name}": value for name, value in variables.items()}),
-            )
 
 
 def of_endpoint(description):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from .test_cluster_plan import CONTROL_PLANES, cluster, living, plan
+from builders.cluster_plan import CONTROL_PLANES, cluster, living, plan
 
 BALANCED = {"cluster_endpoint_type": "load_balancer", "cluster_endpoint_port": 16443}
 REPORTER = {**BALANCED, "cluster_balancer_check": "reporter"}

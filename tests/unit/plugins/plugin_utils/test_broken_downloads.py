@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import gzip
-import threading
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler
 
 import pytest
 from ansible.module_utils.urls import open_url
@@ -20,23 +18,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.prometheus import Prometheus
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
+from builders.broken_downloads import serving
+
 PACKED = gzip.compress(b"Package: kubeadm\n" * 100)
 ANSWERS = {
     "cut": b"Content-Length: 100\r\n\r\nPackage",
     "cut_gzip": b"Content-Encoding: gzip\r\n\r\n" + PACKED[:20],
     "damaged_gzip": b"Content-Encoding: gzip\r\n\r\n" + PACKED[:10] + b"\xff" * 20,
 }
-
-
-@contextlib.contextmanager
-def serving(handler, monkeypatch):
-    monkeypatch.setenv("no_proxy", "127.0.0.1")
-    with HTTPServer(("127.0.0.1", 0), handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            yield f"http://127.0.0.1:{server.server_port}"
-        finally:
-            server.shutdown()
 
 
 @pytest.fixture(name="url", params=ANSWERS)

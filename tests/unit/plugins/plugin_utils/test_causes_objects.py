@@ -13,25 +13,12 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import corefile
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import Step
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.objects import diagnose
 
-INPUTS = {"kubernetes_version": "1.38.0", "kubeadm_config": {}, "kubeadm_defaults": False, "service_subnets": ["fd00::/108"]}
+from builders.causes_objects import facts
+
 PROXY = known.WORKLOADS[known.PROXY]
-
-
-def facts(*missing: str, stored: str = "", skipped: Any = (), **inputs: Any) -> Any:
-    found = {
-        host: {
-            "state": "control_plane",
-            "kubeadm": {"version": version},
-            "images": {"kube-apiserver": f"192.0.2.1:5000/kube-apiserver:v{version}"},
-            "damage": {"objects": {"missing": list(missing), "exempt": False, "in_force": {"service_subnets": "fd00:0::/108"}}},
-        }
-        for host, version in (("cp1", "1.37.10"), ("cp2", "1.37.2"))
-    }
-    hosts = {host: Machine(host, host, "", control_plane=host in found, skipped_phases=skipped) for host in (*found, "w1")}
-    return Facts(hosts, found, cluster={"documents": {"cluster": stored}, "lease": None}, inputs={**INPUTS, **inputs})
 
 
 def test_objects_are_created_at_the_oldest_running_version() -> None:

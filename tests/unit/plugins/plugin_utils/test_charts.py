@@ -15,10 +15,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_out
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
 
-from .test_cluster_plan import CLUSTER, SIX, living, node, plan
-from .test_ip_families import DUAL, IPV6_FIRST, with_ipv6
-from .test_new_nodes import LAN, PUBLIC, connected
-from .test_verification import healthy
+from builders.cluster_plan import CLUSTER, SIX, living, node, plan
+from builders.ip_families import DUAL, IPV6_FIRST, with_ipv6
+from builders.new_nodes import LAN, PUBLIC, connected
+from builders.verification import healthy
 
 CHART = Path(__file__).parents[3] / "long/files/chart"
 NAMED = {"name": "web", "namespace": "web"}

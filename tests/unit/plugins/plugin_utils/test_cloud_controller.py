@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
-from .test_cluster_plan import SIX, at, living, node, plan, request
+from builders.cluster_plan import SIX, at, living, node, plan, request
 
 CHART = {"name": "ccm", "namespace": "kube-system", "chart": "oci://registry.example.org/ccm", "version": "1.0.0"}
 EARLY, OTHER = {**CHART, "before_pod_network": "yes"}, {**CHART, "name": "web"}

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import THROUGH_BASTION, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import cloud_init
 
-from ..action.conftest import run_action
+from builders.actions import run_action
 
 FAILED = "Failed to connect to the host via ssh: "
 CLOSED = "kex_exchange_identification: Connection closed by remote host\r\nConnection closed by UNKNOWN port 65535"

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.cluster_bundle import containerd_version, faults, needed
 
-from ...samples import image_archive
+from builders.samples import image_archive
 
 
 def write_sums(bundle: Path) -> None:

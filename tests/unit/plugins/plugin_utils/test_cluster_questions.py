@@ -16,17 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
-NOTHING: dict[str, Any] = {
-    "containerd_candidate": False,
-    "resolve": None,
-    "ask_dns": True,
-    "reboot_hint": False,
-    "upgrade": False,
-    "kernel_modules": [],
-    "unused_address": None,
-    "snapshot": None,
-    "etcd_revision": False,
-}
+from builders.cluster_questions import NOTHING
+
 OF_VERIFY = {**NOTHING, "pending_updates": True, "thorough": True, "stored_secrets": True}
 
 

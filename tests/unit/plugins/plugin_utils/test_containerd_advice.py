@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 
-from .test_cluster_plan import SIX, node, request
+from builders.cluster_plan import SIX, node, request
 
 INSTALLED = [(None, None, None), *product(["1.7.24", "2.1.5"], ["containerd"], [None, "docker.io"]), ("1.7.24", "containerd.io", "docker-ce")]
 

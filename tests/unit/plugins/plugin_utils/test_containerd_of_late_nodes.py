@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from .test_cluster_plan import CONTROL_PLANES, cluster, living, plan
+from builders.cluster_plan import CONTROL_PLANES, cluster, living, plan
 
 
 def joining(runtimes: str, inputs: dict[str, Any]) -> Any:

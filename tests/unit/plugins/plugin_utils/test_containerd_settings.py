@@ -23,8 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import containerd_config as config
 
-from ...task_files import plays_of
-from .test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan
+from builders.cluster_plan import CLUSTER, INPUTS, SIX, living, plan
+from builders.task_files import plays_of
 
 ROOT = Path(__file__).parents[4]
 DEFAULTS = {path.stem.partition("-")[2]: path.read_text() for path in (ROOT / "tests/unit/fixtures/containerd").glob("default-*.toml")}

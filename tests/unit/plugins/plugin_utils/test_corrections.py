@@ -13,10 +13,10 @@ from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import progr
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
-from ...task_files import plays_of
-from ...test_layout import PLUGINS
-from ..callback.test_terminal_runs import run
-from .test_cluster_plan import CLUSTER, living, plan
+from builders.cluster_plan import CLUSTER, living, plan
+from builders.layout import PLUGINS
+from builders.task_files import plays_of
+from builders.terminal_runs import run
 
 KEEPALIVED = "start and enable keepalived.service"
 

@@ -8,61 +8,29 @@ from __future__ import annotations
 import contextlib
 import copy
 import gzip
-import hashlib
-import io
 import json
 import os
 import random
 import subprocess
 import tarfile
 import tracemalloc
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import archive
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import SHARED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import description_of, matches_sums
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_archive
 
-from .test_cluster_plan import CLUSTER, OURS
-from .test_restoration import DEAD, WORKING, restored
-from .test_restore_across_rotation import OLD
-from .test_snapshot_archive import SNAPSHOT, cipher, described, parts
+from builders.cluster_plan import CLUSTER
+from builders.damaged_archives import MEMBERS, WHOLE, packed
+from builders.restoration import DEAD, WORKING, restored
+from builders.snapshot_archive import SNAPSHOT, cipher
 
-NODE = {"unschedulable": False, "runtime": "containerd://2.3.7", "pod_cidrs": [], "labels": {}}
-WHOLE = archive.Contents(
-    files={f"/{path}": OLD.get(path.partition("pki/")[2], "a key") for path in SHARED},
-    cluster={**CLUSTER, "nodes": [{**node, **NODE} for node in CLUSTER["nodes"]]},
-    key="",
-)
 ODD_VALUES: list[Any] = [None, True, -1, 0, 1, 1.5, 10**30, "", "x", "x" * 5000, "\ud800", "[", [], [None], {}, {"a": None}]
-
-
-def members() -> dict[str, bytes]:
-    file = io.BytesIO()
-    archive.write_tar(file, {**described(False), "ca_hash": OURS}, WHOLE, parts())
-    with tarfile.open(fileobj=io.BytesIO(file.getvalue())) as tar:
-        return {member.name: content.read() for member in tar if (content := tar.extractfile(member))}
-
-
-MEMBERS = members()
-
-
-def packed(path: Path, changes: Mapping[str, bytes]) -> Path:
-    """With sums that match, so that the damage is not found by them."""
-    files = {name: content for name, content in {**MEMBERS, **changes}.items() if name != archive.SUMS}
-    files[archive.SUMS] = "".join(f"{hashlib.sha256(content).hexdigest()}  {name}\n" for name, content in files.items()).encode()
-    with tarfile.open(path, "w") as tar:
-        for name, content in files.items():
-            member = tarfile.TarInfo(name)
-            member.size = len(content)
-            tar.addfile(member, io.BytesIO(content))
-    return path
 
 
 def with_fields(name: str, **fields: Any) -> dict[str, bytes]:

@@ -22,9 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dead_workers import COMMAND, IS_OFF, POWER_OFF
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
 
-from ..action.conftest import run_action
-from .test_cluster_plan import request
-from .test_repair import facts, world
+from builders.actions import run_action
+from builders.cluster_plan import request
+from builders.repair import facts, world
 
 FOREIGN = {**TAINT, "value": "nodeshutdown"}
 UNREACHABLE = {"key": "node.kubernetes.io/unreachable", "effect": "NoExecute"}

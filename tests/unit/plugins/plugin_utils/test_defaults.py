@@ -15,9 +15,9 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
-from ...machines import FIXTURES
-from . import test_external_etcd as etcd
-from .test_cluster_plan import at, request
+from builders import external_etcd as etcd
+from builders.cluster_plan import at, request
+from builders.machines import FIXTURES
 
 ENDPOINTS = {
     "vip": ({}, "api.lab.test:16443"),

@@ -23,9 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_sum
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 
-from .test_cluster_plan import CONTROL_PLANES, SIX, living, plan, request
-from .test_node_loss_budget import CLUSTER as WITHOUT_PROXY
-from .test_node_loss_budget import arguments, built, visit
+from builders.cluster_plan import CONTROL_PLANES, SIX, living, plan, request
+from builders.node_loss_budget import CLUSTER as WITHOUT_PROXY, arguments, built, visit
 
 CLUSTER = {**WITHOUT_PROXY, "addons": {**WITHOUT_PROXY["addons"], "kube-proxy": "registry.k8s.io/kube-proxy:v1.37.2"}}
 NAMES = ("node_loss_budget", "dns_on_every_node", "pods_use_endpoint", "orderly_shutdown", "kubelet_serving_certificates")

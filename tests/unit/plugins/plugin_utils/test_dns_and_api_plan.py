@@ -15,8 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.dns_and_api import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
-from .test_cluster_plan import PLAIN_NODES, ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
-from .test_refusals import told
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, PLAIN_NODES, SIX, living, plan, request
+from builders.refusals import told
 
 ON = {"cluster_dns_on_every_node": True, "cluster_pods_use_endpoint": True}
 FLAG, VIP = {"name": "endpoint-reconciler-type", "value": "none"}, "198.18.64.10:16443"

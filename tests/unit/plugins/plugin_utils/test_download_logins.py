@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
-from .test_cluster_plan import request
+from builders.cluster_plan import request
 
 RIGHT = f"Basic {basic({'username': 'ci', 'password': 'zq/@#'})}"
 DOWNLOADS: dict[str, Callable[[str], object]] = {

@@ -18,10 +18,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.su
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.modules.cluster_info import drain_facts
 
-from ...scheduled import HOSTNAME, REQUIRED, ZONE, budget, lists, metadata, node, pod, terms
-from .test_cluster_plan import WORKERS, plan
-from .test_interruptions import NODES, found, planned_with, postgres
-from .test_obstacles import DRAINING, asked
+from builders.cluster_plan import WORKERS, plan
+from builders.interruptions import NODES, found, planned_with, postgres
+from builders.obstacles import DRAINING, asked
+from builders.scheduled import HOSTNAME, REQUIRED, ZONE, budget, lists, metadata, node, pod, terms
 
 HONOR = {"nodeTaintsPolicy": "Honor"}
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import node_names
 from ansible_collections.quorum.kubeadm.plugins.modules.cluster_info import drain_facts
 
-from ...machines import objects
+from builders.machines import objects
 
 
 @pytest.mark.parametrize(("name", "expected"), [("w1.lan", ["w1.lan", "cp1"]), (None, [])])

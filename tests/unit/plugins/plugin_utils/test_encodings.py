@@ -12,8 +12,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inv
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import age
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeadm_patches
 
-from ...ansible_programs import run_in
-from .test_cluster_plan import plan
+from builders.ansible_programs import run_in
+from builders.cluster_plan import plan
 
 MARKED = pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be"])
 PEM = "-----BEGIN CERTIFICATE-----\n"

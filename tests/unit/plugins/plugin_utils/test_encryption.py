@@ -5,106 +5,27 @@
 
 from __future__ import annotations
 
-import base64
 import json
-from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, Provider, layout, mark
-from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import among
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE, Layout, Provider, layout
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import files, planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 
-from . import test_external_etcd as apart
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request
-from .test_restoration import DEAD, SNAPSHOT, WORKING, restored
-
-
-def key(name: str, size: int = 32) -> dict[str, str]:
-    return {"name": name, "secret": base64.b64encode((name * size).encode()[:size]).decode()}
-
-
-OLD, NEW, NEWEST = key("old"), key("new"), key("newest")
-
-
-def by(*providers: str) -> list[Provider]:
-    """Providers in a short form: `old` is the key of that name with secretbox, `aescbc old` with that."""
-    made = []
-    for text in providers:
-        kind, _space, name = text.rpartition(" ")
-        made.append(Provider(kind="identity" if name == "identity" else kind or "secretbox", name="" if name == "identity" else name, mark=""))
-    return [Provider(**{**one, "mark": mark(one["name"], key(one["name"])["secret"]) if one["name"] else ""}) for one in made]
-
-
-def secrets(*providers: str) -> Layout:
-    return {"secrets": by(*providers)}
-
-
-PLAIN = secrets("identity")
-
-
-def encrypting(*layouts: Layout | None) -> dict[str, Any]:
-    """A living cluster whose control planes have these, each one, or all of them the last one."""
-    found = living()
-    for number, host in enumerate(CONTROL_PLANES):
-        made = layouts[min(number, len(layouts) - 1)]
-        found[host]["encryption"] = {"flag": FILE if made is not None else None, "layout": made, "has_plain_secret": made in (None, PLAIN)}
-    return found
-
-
-def keys(*given: dict[str, str], **others: Any) -> dict[str, Any]:
-    return {"cluster_encryption_keys": list(given), **{f"cluster_encryption_{name}": value for name, value in others.items()}}
+from builders import external_etcd as apart
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request
+from builders.encryption import NEW, NEWEST, OLD, PLAIN, Cluster, archive, by, encrypting, first, key, keys, secrets, steps_of
+from builders.restoration import DEAD, SNAPSHOT, WORKING, restored
 
 
 def rotation(*layouts: Layout | None, inputs: dict[str, Any], **differs: Any) -> Plan:
     return plan(found=encrypting(*layouts), cluster=CLUSTER, procedure="rotate_encryption_key", inputs=inputs, **differs)
-
-
-class Cluster:
-    """API servers by their files, and objects by what has encrypted them: what the steps must never break."""
-
-    def __init__(self, layouts: Mapping[str, Layout]) -> None:
-        self.layouts = dict(layouts)
-        self.objects: set[str] = set()
-        self.write()
-
-    def write(self) -> None:
-        """Each API server writes an object, and all of them read all there are."""
-        for made in self.layouts.values():
-            self.objects |= {json.dumps([resource, providers[0]]) for resource, providers in made.items()}
-        for host, made in self.layouts.items():
-            for resource, provider in map(json.loads, self.objects):
-                assert provider in made.get(resource, by("identity")), f"{host} cannot read {resource} by {provider}"
-
-    def rewrite(self) -> None:
-        self.objects.clear()
-        self.write()
-
-    def step(self, wanted: Mapping[str, Layout]) -> Iterator[None]:
-        """The API servers read their files one after the other; the run may be killed after each of them."""
-        for host, made in wanted.items():
-            self.layouts[host] = made
-            self.write()
-            yield
-
-
-def steps_of(cluster: Cluster, inputs: dict[str, Any]) -> Iterator[None]:
-    asked = request(found=encrypting(*cluster.layouts.values()), cluster=CLUSTER, procedure="rotate_encryption_key", inputs=inputs)
-    steps = planned(look(asked, read_inputs(asked.variables)))
-    yield from cluster.step(steps["readable"])
-    yield from cluster.step(dict.fromkeys(CONTROL_PLANES, steps["written"]))
-    cluster.rewrite()
-    yield
-    yield from cluster.step(dict.fromkeys(CONTROL_PLANES, steps["described"]))
 
 
 CHANGES = {
@@ -231,10 +152,6 @@ def test_a_new_key_in_the_wrong_place_is_not_called_an_old_one() -> None:
 # What a control plane begins with.
 
 
-def first(made: Plan) -> dict[str, Layout]:
-    return {host: planned["encryption"] for host, planned in made["nodes"].items() if planned["encryption"]}
-
-
 def test_a_new_cluster_encrypts_from_the_beginning() -> None:
     made = plan(inputs=keys(NEW, OLD))
     assert first(made) == dict.fromkeys(CONTROL_PLANES, secrets("new", "identity"))
@@ -260,11 +177,6 @@ def test_the_file_of_an_encryption_that_was_switched_off_goes() -> None:
     made = plan(found=encrypting(PLAIN), cluster=CLUSTER, procedure="reconfigure", inputs=keys(provider="identity"))
     assert made["encryption"]["unused"] and first(made) == {}
     assert not plan(found=encrypting(None), cluster=CLUSTER, procedure="reconfigure")["encryption"]["unused"]
-
-
-def archive(path: str, made: Layout, *given: dict[str, str]) -> Snapshot:
-    texts = {path: next(files(made, given))["content"]}
-    return Snapshot(**{**SNAPSHOT, "encryption": texts, "encryption_keys": list(among(texts))})
 
 
 @pytest.mark.parametrize("path", [FILE, "/etc/kubernetes/encryption.yaml"])

@@ -5,18 +5,13 @@
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.diagnosis import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
-CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/etcd/damage.json").read_text(encoding="utf-8"))
-SILENT = "ssh: connect to host: No route to host"
-ALONE = {"quorum": False, "answering": []}
-DEAD = {**ALONE, "answers": False, "torn": "it is missing"}
+from builders.etcd_causes import ALONE, CAPTURED, DEAD, SILENT
+
 CONSENT = {"repair_survivor": "cp3", "repair_gone": "cp1, cp2"}
 
 

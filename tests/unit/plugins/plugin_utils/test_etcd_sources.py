@@ -19,8 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.diagnosis import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
-from .test_etcd_causes import ALONE, CAPTURED, DEAD, SILENT
-from .test_snapshot_archive import CONTENTS, described, parts
+from builders.etcd_causes import ALONE, CAPTURED, DEAD, SILENT
+from builders.snapshot_archive import CONTENTS, described, parts
 
 NOW = datetime(2026, 11, 28, 18, tzinfo=timezone.utc)
 # The survivor's last write.

@@ -17,24 +17,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
 
-from ...samples import condition
-from .test_cluster_plan import ADDRESSES, CONTROL_PLANES, at, node, plan
-from .test_drift import KUBELET, differing, seen
-from .test_restoration import SNAPSHOT, refused, restored
-from .test_verification import healthy
+from builders.cluster_plan import ADDRESSES, CONTROL_PLANES, node, plan
+from builders.drift import KUBELET, differing, seen
+from builders.existing_clusters import CONTAINERD, CRIO, DESCRIBED, PACKAGED, by_hand
+from builders.restoration import SNAPSHOT, refused, restored
+from builders.samples import condition
+from builders.verification import healthy
 
 VIP = "198.18.64.10"
-CONTAINERD, CRIO = "unix:///var/run/containerd/containerd.sock", "unix:///var/run/crio/crio.sock"
-DESCRIBED = {
-    "cluster_endpoint_type": "none",
-    "cluster_endpoint_name": None,
-    "cluster_endpoint_address": None,
-    "cluster_kubeadm_defaults": True,
-    "cluster_pod_network": "none",
-}
 EXTERNAL = {"cluster_endpoint_type": "external", "cluster_endpoint_name": VIP}
 BUNDLE = {"cluster_install_source": "bundle", "cluster_bundle_path": "/srv/bundle"}
-PACKAGED = {"directory": "/usr/bin", "unit": "/usr/lib/systemd/system/kubelet.service"}
 
 
 @pytest.fixture(autouse=True)
@@ -42,27 +34,6 @@ def whole_bundle(monkeypatch):
     bundle = "ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.cluster_bundle"
     monkeypatch.setattr(f"{bundle}.faults", lambda *_arguments, **_named: [])
     monkeypatch.setattr(f"{bundle}.containerd_version", lambda _path: "2.3.9")
-
-
-def by_hand(inputs=None, endpoint=None, control_planes=("cp1",), version="1.37.2", directory="/usr/local/bin", unit="/etc/systemd/system/kubelet.service"):
-    """The arguments of a plan for what `kubeadm init` and `kubeadm join` have made, with two workers."""
-    world, hosts = at(version), (*control_planes, "w1", "w2")
-    found = {host: world["found"][host] for host in hosts}
-    for facts in found.values():
-        facts["listening"] = [one for one in facts["listening"] if one["process"] not in ("haproxy", "api-health")]
-        facts["kubelet"] |= {"unit": unit, "managed": False, "packaged": unit == PACKAGED["unit"], "config": KUBELET, "has_node_ip": False}
-        facts["programs"] = {name: f"{directory}/{name}" for name in ("kubelet", "kubeadm", "kubectl")}
-        facts |= {"own_proxies": [], "cri_socket": CONTAINERD, "kubeadm": {"version": version}}
-    cluster = world["cluster"] | {"endpoint": endpoint, "addons": {"kube-proxy": f"registry.k8s.io/kube-proxy:v{version}"}}
-    cluster |= {part: [one for one in cluster[part] if one["name"] in hosts] for part in ("nodes", "etcd_members")}
-    return {
-        "found": found,
-        "cluster": cluster,
-        "control_planes": control_planes,
-        "workers": ("w1", "w2"),
-        "inputs": DESCRIBED | (inputs or {}),
-        "hosts": {host: {"cluster_container_runtime": "existing"} for host in hosts},
-    }
 
 
 def refusal(world, **differs):

@@ -11,15 +11,11 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
-from .test_refusals import told
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
+from builders.firewall_rules import let_in
+from builders.refusals import told
 
 NFTABLES = {"cluster_firewall": "nftables"}
-
-
-def let_in(made: Plan, host: str) -> dict[str, list[str]]:
-    """What a host lets in, and from whom."""
-    return {f"{one['port']}/{one['protocol']}": one["sources"] for one in made["firewall"]["openings"][host]}
 
 
 def test_what_each_host_lets_in() -> None:

@@ -18,10 +18,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.en
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
 
-from .test_change_endpoint import OTHER_VIP, ours, single
-from .test_cluster_plan import CLUSTER, at, images, living, plan, request
-from .test_restoration import DEAD, restored
-from .test_restore_named import taken_with, workers_at
+from builders.change_endpoint import OTHER_VIP, ours, single
+from builders.cluster_plan import CLUSTER, at, images, living, plan, request
+from builders.restoration import DEAD, restored
+from builders.restore_named import taken_with, workers_at
 
 DEFAULT, VIP = "api.kubeadm.internal", "198.18.64.10"
 LEFT_OUT: dict[str, Any] = dict.fromkeys(["cluster_endpoint_name", "cluster_kubernetes_version", "cluster_statistics_password"])

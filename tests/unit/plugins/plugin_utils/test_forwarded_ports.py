@@ -13,34 +13,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import claimed_ports, questions
 
-from ...machines import FIXTURES, lay_out
-from ...roles.test_timings import configured
-from . import test_adoption as adoption
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, living, plan, request
-from .test_ip_families import DUAL, IPV6_FIRST, node_ip, with_ipv6
-from .test_restoration import DEAD, WORKING, restored
-from .test_verification import healthy, marked
-
-PORTS, ADDRESSES = "cluster_forwarded_ports", "cluster_forwarded_addresses"
-VIP, OWN = "198.18.64.10", "198.18.64.9"
-WEB = {PORTS: [{"port": 80, "target_port": 30080}]}
-# Of HAProxy 2.6 with WEB; nothing listened on w3.
-STATISTICS = (FIXTURES / "proxy/forwarder_stat.csv").read_text(encoding="utf-8")
-
-
-def forwarder(forwarding):
-    variables = {f"port_forwarder_{key}": value for key, value in forwarding.items()}
-    router = {"vip": VIP, "interface": "eth0", "router_id": 1, "priority": 1, "peers": [], "further_addresses": list({*forwarding["addresses"]} - {VIP})}
-    keepalived = configured("keepalived", "keepalived.conf.j2", **{f"keepalived_{key}": value for key, value in router.items()})
-    return forwarder_facts.parse(configured("port_forwarder", "forwarder.cfg.j2", **variables), STATISTICS, keepalived)
-
-
-def forwarding_already(inputs):
-    found, forwarding = living(), plan(inputs=inputs)["forwarding"]
-    for host in CONTROL_PLANES:
-        found[host]["forwarder"] = forwarder(forwarding)
-        found[host]["listening"].append({"port": 80, "address": forwarding["addresses"][0], "process": "haproxy"})
-    return found
+from builders import adoption
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, living, plan, request
+from builders.forwarded_ports import ADDRESSES, OWN, PORTS, VIP, WEB, forwarder, forwarding_already
+from builders.ip_families import DUAL, IPV6_FIRST, node_ip, with_ipv6
+from builders.machines import lay_out
+from builders.restoration import DEAD, WORKING, restored
+from builders.verification import healthy, marked
 
 
 def backends(made):

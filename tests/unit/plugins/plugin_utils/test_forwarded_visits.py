@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, living, plan
-from .test_forwarded_ports import ADDRESSES, OWN, PORTS, WEB, forwarding_already
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, living, plan
+from builders.forwarded_ports import ADDRESSES, OWN, PORTS, WEB, forwarding_already
 
 ONE_NODE = {PORTS: [{"port": 80, "target_port": 30081, "nodes": "w2"}]}
 

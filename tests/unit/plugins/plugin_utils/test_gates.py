@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.waiting import Closed, wait_for
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 
-from .test_cluster_plan import CLUSTER, cluster, living, marked, request, walked
+from builders.cluster_plan import CLUSTER, cluster, living, marked, request, walked
 
 # The evening before Europe's summer time begins.
 NOW = datetime(2027, 3, 27, 22, tzinfo=UTC).timestamp()

@@ -18,9 +18,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, node, request
-from .test_encryption import NEW, OLD, PLAIN, archive, by, encrypting, first, keys, secrets
-from .test_restoration import DEAD, SNAPSHOT, WORKING, restored
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, node, request
+from builders.encryption import NEW, OLD, PLAIN, archive, by, encrypting, first, keys, secrets
+from builders.restoration import DEAD, SNAPSHOT, WORKING, restored
 
 NOW = datetime(2027, 1, 8, 13, 0, 5, tzinfo=timezone.utc)
 FIRST, SECOND = "generated-20260101-000000", "generated-20260601-000000"

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
 
-from ...samples import condition
-from .test_cluster_plan import CLUSTER, living, node, plan
+from builders.cluster_plan import CLUSTER, living, node, plan
+from builders.samples import condition
 
 ROCKY = {"id": "rocky", "version_id": "10.1", "name": "Rocky Linux 10.1", "packages": "rpm", "architecture": "x86_64"}
 

@@ -16,9 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 
-from ..modules.authority import authority
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, OTHERS, OURS, cluster, control_plane, living, node, request, with_vip, worker
-from .test_removal import asked, dead, member, removing
+from builders.authority import authority
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, OTHERS, OURS, cluster, control_plane, living, node, request, with_vip, worker
+from builders.removal import asked, dead, member, removing
 
 WITHOUT_W3 = cluster(nodes=[one for one in CLUSTER["nodes"] if one["name"] != "w3"])
 

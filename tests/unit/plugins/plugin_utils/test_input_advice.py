@@ -11,8 +11,8 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 
-from .test_cluster_plan import at, request
-from .test_refusals import told
+from builders.cluster_plan import at, request
+from builders.refusals import told
 
 
 def advice(name, value):

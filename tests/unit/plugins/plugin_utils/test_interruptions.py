@@ -10,18 +10,15 @@ import json
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain_facts import read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.interruptions import Visits, find_interruptions
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import Reading
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain.interruptions import lines, problems, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
-from ...ansible_programs import CONFIGURATION, run_in
-from ...scheduled import HOSTNAME, ZONE, apart, budget, claim, cpu, lists, local_volume, metadata, node, pod
-from .test_cluster_plan import WORKERS, plan
-from .test_obstacles import DRAINING, asked
+from builders.ansible_programs import CONFIGURATION, run_in
+from builders.cluster_plan import WORKERS, plan
+from builders.interruptions import VOLUMES, found, planned_with, postgres
+from builders.obstacles import DRAINING, asked
+from builders.scheduled import HOSTNAME, ZONE, apart, budget, claim, cpu, metadata, node, pod
 
-NODES, VOLUMES = [node(name) for name in WORKERS], [local_volume(name) for name in WORKERS]
 ADMIN = pod("admin-0", "w1", "ReplicaSet admin-1")
 SPREAD = [pod(f"db-{on}", on, affinity=apart("db")) for on in WORKERS]
 BOUND = [pod(f"db-{on}", on, volumes=claim(on)) for on in ("w1", "w2")]
@@ -31,20 +28,6 @@ ONCE, TWICE = pod("once-0", "w1", "Job once"), [pod(f"twice-{on}", on, "Job twic
 
 def allowing(evictions):
     return {"metadata": metadata("db"), "spec": {"selector": {"matchLabels": {"app": "db"}}}, "status": {"disruptionsAllowed": evictions}}
-
-
-def found(pods, nodes=("w1",), budgets=(), paused=False, **options):
-    pages = lists(
-        jobs=[{"metadata": metadata(name), "spec": {"backoffLimit": limit}} for name, limit in (("once", 0), ("twice", 1))],
-        poddisruptionbudgets=budgets,
-        nodes=NODES,
-        pods=pods,
-        persistentvolumes=VOLUMES,
-        persistentvolumeclaims=[{"metadata": metadata(mode), "spec": {"accessModes": [mode]}} for mode in ("ReadWriteOnce", "ReadWriteMany")],
-        replicasets=[{"metadata": metadata("admin-1", "Deployment admin")}],
-        deployments=[{"metadata": metadata("admin"), "spec": {"replicas": 1, "paused": paused, "strategy": {"rollingUpdate": {"maxSurge": "25%"}}}}],
-    )
-    return find_interruptions(Reading(pages), Visits(frozenset(nodes), **options))
 
 
 @pytest.mark.parametrize(
@@ -176,18 +159,6 @@ def test_an_outage_that_the_plan_did_not_know_is_printed_before_the_drain(tmp_pa
     done = run_in(tmp_path, "ansible-playbook", "-i", "cp1,", "play.yml")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "The drain of w1 also interrupts Deployment shop/admin: no ready pod remains." in done.stdout
-
-
-def planned_with(procedure, pods, budgets):
-    arguments = asked(procedure)
-    arguments["cluster"].update(drain_facts=read_drain_facts(NODES, pods, budgets, True, VOLUMES), strict_budgets=strict_budgets(budgets))
-    return plan(**arguments)
-
-
-def postgres(instances, owner="Cluster db"):
-    """CloudNativePG's pods and budgets."""
-    pods = [pod(name, on, "Cluster db", volumes=claim(on)) for name, on in zip(("primary-1", "replica-2", "replica-3"), WORKERS[:instances])]
-    return pods, [budget("primary", 1, 1, owner), budget("replica", instances - 1, 1, owner)]
 
 
 @pytest.mark.parametrize("procedure", DRAINING)

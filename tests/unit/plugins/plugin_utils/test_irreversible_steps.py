@@ -15,8 +15,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.local_volume
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import snapshot_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
-from .test_cluster_plan import ADDRESSES, cluster, living, node, request, with_vip
-from .test_removal import dead, refused, removing
+from builders.cluster_plan import ADDRESSES, cluster, living, node, request
+from builders.irreversible_steps import with_endpoint
+from builders.removal import dead, refused, removing
 
 HOSTNAME, ZONE, LVM = "kubernetes.io/hostname", "topology.kubernetes.io/zone", "openebs.io/nodeid"
 NODES = [{"name": name, "labels": {HOSTNAME: f"{name}.lan", ZONE: zone, LVM: f"id-{zone}"}} for name, zone in (("w2", "a"), ("w3", "b"))]
@@ -92,15 +93,6 @@ def test_reset_names_the_volumes():
     with pytest.raises(Refused, match="write -e reset=kubernetes .*the local volumes of w3: ledger"):
         make_plan(request(**given))
     assert NAMED in " ".join(make_plan(request(**given, words={"reset": "kubernetes"}))["warnings"])
-
-
-def with_endpoint(name, *addresses):
-    resolved = {"addresses": list(addresses), "hosts_file": [], "stale_copies": []} if addresses else None
-    return {
-        "inputs": {"cluster_endpoint_type": "external", "cluster_endpoint_name": name, "cluster_endpoint_address": ""},
-        "cluster": cluster(endpoint=f"{name}:6443"),
-        "found": {host: {**found, "resolved": resolved} for host, found in with_vip("cp1", living()).items()},
-    }
 
 
 @pytest.mark.parametrize("endpoint", [[ADDRESSES["cp1"]], ["cp1", "203.0.113.1"], ["api.example.org", ADDRESSES["cp1"]]])

@@ -14,10 +14,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.fa
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 
-from ...machines import lay_out
-from .test_change_endpoint import moved_from_guide
-from .test_cluster_plan import CONTROL_PLANES, request
-from .test_rotate_ca import cluster
+from builders.change_endpoint import moved_from_guide
+from builders.cluster_plan import CONTROL_PLANES, request
+from builders.machines import lay_out
+from builders.rotate_ca import cluster
 
 OLD = {"ports": [8443, 16443], "binds": ["*:16443", "*:8443"], "keepalived": True}
 CONFIGURATION = """# Managed by Ansible, role quorum.kubeadm.haproxy: changes made here are overwritten.

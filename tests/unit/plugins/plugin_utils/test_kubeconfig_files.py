@@ -17,10 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import install_kubeconfig
 
-from ...machines import lay_out
-from ..action.test_fetch_kubeconfig import fetch
-from ..modules.authority import admin_conf, authority, served
-from .test_cluster_plan import CLUSTER, living, plan
+from builders.authority import admin_conf, authority, served
+from builders.cluster_plan import CLUSTER, living, plan
+from builders.fetch_kubeconfig import fetch
+from builders.machines import lay_out
 
 CA, FORMER_CA = authority("kubernetes"), authority("kubernetes")
 

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Collection
 from typing import Any
 
 import pytest
@@ -15,30 +14,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, request
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, SIX, request
+from builders.kubelet_certificates import ON, cluster, plan
 
-ON = {"cluster_kubelet_serving_certificates": True}
 OFF = {"cluster_kubelet_serving_certificates": False}
-SIGNED = {
-    "name": "kubelet-server",
-    "path": "/var/lib/kubelet/pki/kubelet-server-current.pem",
-    "not_before": "2026-11-28T16:12:52Z",
-    "not_after": "2099-11-28T16:12:52Z",
-    "names": [],
-}
-
-
-def cluster(signed: Collection[str] = (), required: Collection[str] = (), approver: bool = True) -> dict[str, Any]:
-    """What six nodes are found to be, of which some have certificates of the cluster, and some API servers accept no others."""
-    found = living()
-    for host, node in found.items():
-        serving = {"requested": host in signed, "required": host in required, "approver": "active" if approver and host in CONTROL_PLANES else ""}
-        node.update(kubelet_serving=serving, certificates=[SIGNED] if host in signed else [])
-    return found
-
-
-def plan(found: dict[str, Any], inputs: dict[str, Any], procedure: str = "reconfigure", **more: Any) -> Plan:
-    return make_plan(request(found=found, inputs=inputs, procedure=procedure, cluster=more.pop("known", CLUSTER), **more))
 
 
 def step(made: Plan) -> tuple[bool, bool, bool]:

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
-from .test_cluster_plan import ADDRESSES, CONTROL_PLANES, SIX, WORKERS, at, control_plane, plan
+from builders.cluster_plan import ADDRESSES, CONTROL_PLANES, SIX, WORKERS, at, control_plane, plan
 
 WORDS: dict[str, dict[str, Any]] = {
     "renew_certificates": {"renew_all": "yes"},

@@ -37,10 +37,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
-from ...ansible_programs import COLLECTIONS
-from .test_broken_downloads import serving
-from .test_cluster_plan import CONTROL_PLANES, at, plan
-from .test_cluster_plan import request as asking
+from builders.ansible_programs import COLLECTIONS
+from builders.broken_downloads import serving
+from builders.cluster_plan import CONTROL_PLANES, at, plan, request as asking
 
 MANY, DEEP = "exceeds the limit of 100,000 values", "exceeds the limit of 50 levels of nesting"
 

@@ -11,8 +11,8 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
-from ...samples import condition
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, control_plane, living, node, plan, worker
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, control_plane, living, node, plan, worker
+from builders.samples import condition
 
 ROUTE = {"network": "0.0.0.0/0", "interface": "eth0", "gateway": "192.0.2.1"}
 

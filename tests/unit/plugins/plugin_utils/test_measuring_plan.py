@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.maintenance_inputs import MaintenanceInputs
 
-from .test_cluster_plan import CONTROL_PLANES, WORKERS, control_plane, plan, worker
+from builders.cluster_plan import CONTROL_PLANES, WORKERS, control_plane, plan, worker
 
 (URLS,) = (one for one in fields(MaintenanceInputs) if one.name == "measure_urls")
 TWO = ["http://a/?b=1,2", "https://[::1]:8443"]

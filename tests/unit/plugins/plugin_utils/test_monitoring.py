@@ -10,12 +10,12 @@ import subprocess
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
 
-from .test_cluster_plan import ADDRESSES, CLUSTER, SIX, living, node, plan, request
-from .test_firewall_rules import let_in
-from .test_refusals import told
-from .test_verification import healthy
+from builders.cluster_plan import ADDRESSES, CLUSTER, SIX, living, node, plan, request
+from builders.firewall_rules import let_in
+from builders.machines import lay_out
+from builders.refusals import told
+from builders.verification import healthy
 
 EXPOSED = {"cluster_metrics_networks": "192.0.2.40, nodes"}
 

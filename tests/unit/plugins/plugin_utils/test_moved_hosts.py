@@ -13,9 +13,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.address import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
-from . import test_external_etcd as external
-from .test_cluster_plan import ADDRESSES, CLUSTER, SIX, living, plan, request
-from .test_ip_families import DUAL, node_ip, with_ipv6
+from builders import external_etcd as external
+from builders.cluster_plan import ADDRESSES, CLUSTER, SIX, living, plan, request
+from builders.ip_families import DUAL, node_ip, with_ipv6
 
 CP1, CP2, CP3, W1 = (f"198.18.64.{number}" for number in (111, 112, 113, 121))
 

@@ -10,10 +10,10 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 
-from ...company import Issued, constraints
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, at, node, request
-from .test_restoration import DEAD, SNAPSHOT, WORKING, restored
-from .test_rotate_ca import FINISH, RECORD, cluster
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, at, node, request
+from builders.company import Issued, constraints
+from builders.restoration import DEAD, SNAPSHOT, WORKING, restored
+from builders.rotate_ca import FINISH, RECORD, cluster
 
 OTHER = {"cluster_extra_sans": ["api.other.test"]}
 

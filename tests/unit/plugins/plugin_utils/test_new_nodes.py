@@ -16,19 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import restoring
 
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, node, plan, request
-
-PUBLIC, LAN, OTHER = "203.0.113", "198.18.64", "192.168.9"
-
-
-def ip(network: str, host: str) -> str:
-    return f"{network}.{ADDRESSES[host].rpartition('.')[2]}"
-
-
-def connected(host: str, *networks: str, prefix: int = 24) -> dict[str, Any]:
-    """The facts of a machine in some networks; the first has the default route."""
-    interfaces = [{"name": f"eth{number}", "addresses": [{"address": ip(network, host), "prefix": prefix}]} for number, network in enumerate(networks)]
-    return {"interfaces": interfaces, "default_address": ip(networks[0], host)}
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, node, plan, request
+from builders.new_nodes import LAN, OTHER, PUBLIC, connected, ip
 
 
 def described(default: str, vip: str | None, prefix: int = 24, **pointing: str) -> dict[str, Any]:

@@ -26,53 +26,19 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbea
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.node_marks import CONTROL_PLANE_TAINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import needs_pod_demands
 
-from ...machines import FIXTURES
-from . import test_adoption as adoption
-from .test_cluster_plan import CLUSTER as UNTAINTED
-from .test_cluster_plan import CONTROL_PLANES, SIX, living, request
-
-CLUSTER = {**UNTAINTED, "nodes": [{**node, "taints": [CONTROL_PLANE_TAINT] * node["control_plane"]} for node in UNTAINTED["nodes"]]}
-BUDGET, RESERVE = "cluster_node_loss_budget", {"cluster_reserve_resources": True}
-
-
-def flags(plan, component="controllerManager"):
-    return timings.flags_in(plan["kubeadm"]["cluster_configuration"].get(component))
-
-
-def arguments(named):
-    return {"extraArgs": [{"name": name, "value": value} for name, value in named.items()]}
+from builders import adoption
+from builders.cluster_plan import CLUSTER as UNTAINTED, CONTROL_PLANES, SIX, living, request
+from builders.machines import FIXTURES
+from builders.node_loss_budget import BUDGET, CLUSTER, RESERVE, arguments, built, flags, reconfigure, visit
 
 
 def own(named):
     return {"cluster_kubeadm_config": {"controllerManager": arguments(named)}}
-
-
-def visit(plan, host, found):
-    found[host]["heartbeats"] = {
-        "budget": plan["inputs"]["node_loss_budget"] or 0,
-        "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
-        "script": True,
-        "flags": {**flags(plan), **{name: value for name, value in flags(plan, "apiServer").items() if name in TOLERATIONS}}
-        if host in CONTROL_PLANES
-        else None,
-    }
-
-
-def built(budget):
-    found, plan = living(), make_plan(request(inputs={BUDGET: budget or 0}))
-    for host in found:
-        visit(plan, host, found)
-    return found
-
-
-def reconfigure(found, inputs, cluster=CLUSTER, **more):
-    return make_plan(request(found=found, inputs=inputs, procedure="reconfigure", cluster=cluster, **more))
 
 
 @pytest.mark.parametrize(("version", "budget", "warns"), [("1.36.5", 10, True), ("1.37.2", 10, False), ("1.36.5", 60, False), ("1.36.5", None, False)])

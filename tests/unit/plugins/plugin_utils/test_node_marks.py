@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from .test_cluster_plan import CLUSTER, living, plan
+from builders.cluster_plan import CLUSTER, living, plan
 
 OWN = {"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}
 GPU = {"key": "example.org/gpu", "value": "a100", "effect": "NoSchedule"}

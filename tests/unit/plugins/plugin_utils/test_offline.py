@@ -23,10 +23,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.steps impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import chart_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents, bundle_layout, bundle_offers, cluster_bundle
 
-from ...samples import image_archive
-from ...task_files import ROOT
-from ..action.conftest import run_action
-from .test_cluster_plan import KUBEADMS_ETCD, at, node, plan, with_etcd
+from builders.actions import run_action
+from builders.cluster_plan import KUBEADMS_ETCD, at, node, plan, with_etcd
+from builders.samples import image_archive
+from builders.task_files import ROOT
 
 URL, DIGESTED = "https://example.org/net.yaml", f"r.io/app@sha256:{'a' * 64}"
 CHART = {"name": "app", "namespace": "apps", "chart": "app", "repository": "https://example.org/charts/", "version": "1.0.0"}

@@ -24,8 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.autho
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import INPUT, form_faults, own_authorities, problems, with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 
-from ...company import MIDDLE, OWN, ROOT, SIBLING, Issued
-from .test_cluster_plan import PLAIN_NODES, CLUSTER, CONTROL_PLANES, living, node, plan
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, PLAIN_NODES, living, node, plan
+from builders.company import MIDDLE, OWN, ROOT, SIBLING, Issued
 
 FLAG = {"extraArgs": [{"name": "root-ca-file", "value": "/etc/kubernetes/pki/ca-chain.crt"}]}
 EXPIRED = Issued("old", ROOT, days=(-9000, -8000))

@@ -9,8 +9,8 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines
 
-from .test_cluster_plan import at, plan
-from .test_verification import healthy
+from builders.cluster_plan import at, plan
+from builders.verification import healthy
 
 KEY = {"repository": "kubernetes", "expires": "2026-12-29", "expired": False}
 

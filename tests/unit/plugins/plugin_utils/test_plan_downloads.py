@@ -15,8 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import clus
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import cluster_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 
-from .test_cluster_plan import at, request
-from .test_upgrade_paths import LISTED, old
+from builders.cluster_plan import at, request
+from builders.upgrade_paths import LISTED, old
 
 IDENTITY = f"AGE-SECRET-KEY-1{'Q' * 58}"
 RESTORE = {"procedure": "restore", "words": {"restore": "s3://backups/a", "restore_identity": "key"}}

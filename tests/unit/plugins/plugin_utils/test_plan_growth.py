@@ -13,7 +13,8 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
-from .test_cluster_plan import CONTROL_PLANES, at, clean_machine, request
+from builders.cluster_plan import CONTROL_PLANES, at, request
+from builders.samples import clean_machine
 
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 MEMBER = ("state", "ca_hash", "listening", "kubelet", "upgrade", "containerd")

@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
-from ...samples import clean_machine
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, living, request
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, living, request
+from builders.samples import clean_machine
 
 MEMBER = ("state", "ca_hash", "listening", "kubelet")
 

@@ -18,9 +18,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_quest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
-from ...test_layout import PLUGINS, imported_by
-from ..action.conftest import run_action
-from .test_cluster_plan import LEASE, at, plan
+from builders.actions import run_action
+from builders.cluster_plan import LEASE, at, plan
+from builders.layout import PLUGINS, imported_by
 
 PACKAGES = PLUGINS / "plugin_utils" / "_procedures"
 

@@ -20,7 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_c
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
-from ansible_collections.quorum.kubeadm.tests.unit.task_files import plays_of
+
+from builders.task_files import plays_of
 
 ROOT = Path(__file__).parents[4]
 # Those that no user starts are left out: what the others begin and end with, and what they include.

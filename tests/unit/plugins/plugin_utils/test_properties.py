@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import etcd_verdict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import visits, walking_order
 
-from .test_cluster_plan import CONTROL_PLANES
-from .test_encryption import NEW, NEWEST, OLD, PLAIN, Cluster, by, keys, secrets, steps_of
+from builders.cluster_plan import CONTROL_PLANES
+from builders.encryption import NEW, NEWEST, OLD, PLAIN, Cluster, by, keys, secrets, steps_of
 
 SEED = 20261226
 # Mostly healthy: otherwise nearly every example is refused for the first reason.

@@ -13,11 +13,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import admission
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
-from ...task_files import ROOT, read
-from . import test_kubelet_certificates as certificates
-from . import test_node_loss_budget as budgets
-from .test_cluster_plan import LEASE, SIX, cluster, living, plan, request
-from .test_obstacles import asked, with_pods
+from builders import kubelet_certificates as certificates, node_loss_budget as budgets
+from builders.cluster_plan import LEASE, SIX, cluster, living, plan, request
+from builders.obstacles import asked, with_pods
+from builders.task_files import ROOT, read
 
 
 def draining(*hosts, **words):

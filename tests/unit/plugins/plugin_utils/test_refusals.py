@@ -13,18 +13,17 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest, manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import Started
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
-from ...samples import condition
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, WORKERS, at, living, node, request
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, WORKERS, at, living, node, request
+from builders.refusals import told
+from builders.samples import condition
 
 ROOT = Path(__file__).parents[4]
 
@@ -632,16 +631,6 @@ WRITTEN = [
     ),
     ("cluster_colour: red", "see docs/reference/inputs.md"),
 ]
-
-
-def told(asked: Request) -> list[str]:
-    """Everything that a plan says is wrong: each line of a refusal, or else the warnings."""
-    try:
-        return make_plan(asked)["warnings"]
-    except Refused as refused:
-        heading, *lines = str(refused).splitlines()
-        assert heading.endswith("nothing on any host was changed.")
-        return [line.removeprefix("- ") for line in lines]
 
 
 @pytest.mark.parametrize(("written", "words"), WRITTEN, ids=[written for written, _words in WRITTEN])

@@ -14,7 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, SIX, cluster, control_plane, living, node, request, with_vip, worker
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, SIX, cluster, control_plane, living, node, request, with_vip, worker
+from builders.removal import dead, member, nodes, refused, removing
 
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 
@@ -22,38 +23,8 @@ STRANGER = {"name": "cp9", "addresses": ["198.18.64.19"], "version": "1.37.2", "
 NOTHING = "this cluster"
 
 
-def member(name: str, healthy: bool = True, address: str = "", learner: bool = False) -> dict[str, Any]:
-    return {"name": name, "peer_urls": [f"https://{address or ADDRESSES[name]}:2380"], "healthy": healthy, "learner": learner, "leader": False}
-
-
 def members(*healthy: str, dead: tuple[str, ...] = ()) -> list[dict[str, Any]]:
     return [member(name) for name in healthy] + [member(name, healthy=False) for name in dead]
-
-
-def nodes(*silent: str) -> list[dict[str, Any]]:
-    return [{**one, "ready": one["name"] not in silent} for one in CLUSTER["nodes"]]
-
-
-def removing(name: Any, **differs: Any) -> Plan:
-    return make_plan(asked(name, **differs))
-
-
-def asked(name: Any, **differs: Any) -> Any:
-    return request(**{"procedure": "remove_node", "found": living(), "cluster": CLUSTER, "words": {"remove": name} if name is not None else {}, **differs})
-
-
-def refused(name: Any, **differs: Any) -> list[str]:
-    with pytest.raises(Refused) as refusal:
-        removing(name, **differs)
-    return [str(problem) for problem in refusal.value.problems]
-
-
-def dead(*hosts: str) -> dict[str, Any]:
-    """What is found, and what the cluster tells, when machines are dead."""
-    return {
-        "found": {**living(), **dict.fromkeys(hosts)},
-        "cluster": cluster(nodes=nodes(*hosts), etcd_members=[{**one, "healthy": one["name"] not in hosts} for one in CLUSTER["etcd_members"]]),
-    }
 
 
 # Who leaves, and what the others have then.

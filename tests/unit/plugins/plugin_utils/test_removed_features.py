@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.feature_use import find, is_ambiguous
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import referring_pods
 
-from .test_upgrade_paths import LISTED, old, refusals, upgrade
+from builders.upgrade_paths import LISTED, old, refusals, upgrade
 
 GIT = {"volumes": [{"name": "site", "gitRepo": {"repository": "https://example.org/site"}}]}
 

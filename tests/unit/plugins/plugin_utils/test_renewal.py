@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.kubel
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, request
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, request
 
 NOW = datetime(2026, 11, 28, 12, tzinfo=timezone.utc)
 NOBODY: dict[str, list[str]] = {"control_planes": [], "workers": []}

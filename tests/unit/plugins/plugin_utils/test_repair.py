@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import replace
 from datetime import datetime, timezone
 from unittest.mock import MagicMock
@@ -14,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import diagnosis_action
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lock
@@ -28,29 +27,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair import acti
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.cause import ETCD_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts, Machine
 
-from ..action.conftest import run_action
-from .test_cluster_plan import LEASE, at, plan, request
-from .test_etcd_causes import CAPTURED, DEAD
+from builders.actions import run_action
+from builders.cluster_plan import LEASE, plan, request
+from builders.etcd_causes import CAPTURED, DEAD
+from builders.repair import facts, world
 
 NOW = datetime(2026, 1, 1, tzinfo=timezone.utc)
 TORN = Cause("torn", ["cp3"], "it is torn", ["short"], "rebuild it", "a restart", explains=ETCD_LINES, refuses=True, step=Step("etcd.yml", ["cp3"]))
-
-
-def world(lease=None, entered="", **reads):
-    """A healthy cluster; keyword arguments are what the reader returned on a host."""
-    made = json.loads(json.dumps(at("1.37.2")))
-    made["cluster"]["lease"] = lease
-    for node in made["cluster"]["nodes"]:
-        node.update(unschedulable=node["name"] in (entered, "w3"), annotations={MAINTENANCE: "run"} if node["name"] == entered else {})
-    for host, read in reads.items():
-        made["found"][host]["damage"] = {"activity": {"lock": "", **read}}
-    return made
-
-
-def facts(verdict="dead", excluded="", words=None, **differs):
-    made = world(**differs)
-    hosts = {host: Machine(host, host, "", "cp" in host, etcd="cp" in host, proxy="cp" in host, in_run=host != excluded) for host in made["found"]}
-    return Facts(hosts, made["found"], cluster=made["cluster"], inputs={"name": "lab"}, words=words or {}, judge=lambda _run: verdict)
 
 
 def problems(**arguments):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import copy
 import json
 import random
-from datetime import datetime, timedelta, timezone
+from datetime import timedelta
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -19,42 +19,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.edited_containerd import left_alone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, lacking_keys, place, revision_bump
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps, worker
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps
+from builders.restoration import DEAD, NOW, RECORD, SNAPSHOT, WORKING, refused, restored
 
-NOW = datetime(2026, 11, 28, 17, 43, tzinfo=timezone.utc)
-SNAPSHOT = Snapshot(
-    path="/srv/kubernetes-20261128T170000Z.tar",
-    host="",
-    taken="2026-11-28T17:00:00+00:00",
-    revision=48213,
-    ca_hash=OURS,
-    ca_certificate="the CA",
-    cluster=copy.deepcopy(CLUSTER),  # type: ignore[typeddict-item]
-    encryption={},
-)
 # Ten million revisions for each second of 2026 until NOW.
 CLOCK = 286_621_800_000_000
-RECORD = {"revision": 48213, "first_revision": 1_000_048_213, "uid": None}
-DEAD = {host: node(host) for host in CONTROL_PLANES}
-WORKING = {host: worker(host) for host in WORKERS}
-
-
-def restored(found: dict[str, Any], snapshot: Snapshot | None = SNAPSHOT, problem: Problem | None = None, **differs: Any) -> Plan:
-    asked = replace(request(found=found, procedure="restore", **differs), now=NOW)
-    return make_plan(restoring(asked, snapshot, problem))
-
-
-def refused(*arguments: Any, **differs: Any) -> list[str]:
-    with pytest.raises(Refused) as error:
-        restored(*arguments, **differs)
-    heading, *problems = str(error.value).splitlines()
-    assert heading == "quorum.kubeadm.restore cannot begin; nothing on any host was changed."
-    return problems
 
 
 def test_new_machines_in_the_place_of_all_control_planes() -> None:

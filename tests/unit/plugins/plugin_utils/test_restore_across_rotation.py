@@ -12,9 +12,6 @@ from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_node, restored_trust
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import ArchiveName, short_hash, surplus
@@ -27,27 +24,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.steps.restored_trust import work
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import newest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.rotations import as_restored
-from ansible_collections.quorum.kubeadm.tests.unit.plugins.modules import authority as issued
 
-from .test_cluster_plan import control_plane, node, request, worker
-from .test_restoration import DEAD, NOW, SNAPSHOT, refused, restored
+from builders import authority as issued
+from builders.cluster_plan import control_plane, node, request, worker
+from builders.restoration import DEAD, NOW, SNAPSHOT, refused, restored
+from builders.restore_across_rotation import NEW, OLD, ca
 
-PEM = serialization.Encoding.PEM
-
-
-def ca(subject="ca", issuer="ca", days=100):
-    key = ec.generate_private_key(ec.SECP256R1())
-    names = [x509.Name.from_rfc4514_string(f"CN={name}") for name in (issuer, subject)]
-    builder = x509.CertificateBuilder(*names, key.public_key(), 1, NOW - timedelta(days=100), NOW + timedelta(days=days))
-    return builder.sign(key, hashes.SHA256()).public_bytes(PEM).decode()
-
-
-def generation():
-    public = ec.generate_private_key(ec.SECP256R1()).public_key().public_bytes(PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
-    return {"ca.crt": ca(), "etcd/ca.crt": ca(), "front-proxy-ca.crt": ca(), "sa.pub": public}
-
-
-OLD, NEW = generation(), generation()
 ROTATED = {**NEW, "retired-cas.crt": "".join(text for name, text in OLD.items() if name != "sa.pub")}
 TRUST = {"ca": OLD["ca.crt"], "retired": NEW["ca.crt"], "key_ids": ["restored"], "stale_data": False}
 

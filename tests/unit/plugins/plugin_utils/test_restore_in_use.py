@@ -17,10 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import plan as restore_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, with_encryption
 
-from . import test_removal
-from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, LEASE, OURS, living, request
-from .test_irreversible_steps import with_endpoint
-from .test_restoration import NOW, RECORD, SNAPSHOT, refused, restored
+from builders import removal
+from builders.cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, LEASE, OURS, living, request
+from builders.irreversible_steps import with_endpoint
+from builders.restoration import NOW, RECORD, SNAPSHOT, refused, restored
 
 OVER = {"restore_over": "kubernetes"}
 MOVED = "/var/lib/etcd-restored/member/snap/db"
@@ -92,17 +92,17 @@ def served_by(*hosts, mover=None):
 
 @pytest.mark.parametrize("mover", [POD, {**POD, "addresses": []}, {**POD, "manifest": ""}], ids=["kube-vip", "no address is known", "a service"])
 def test_the_last_host_that_can_have_the_virtual_ip_stays(mover):
-    (problem,) = test_removal.refused("cp1", **served_by("cp1", mover=mover))
+    (problem,) = removal.refused("cp1", **served_by("cp1", mover=mover))
     assert problem.startswith(f"cp1: no other host can serve the endpoint {VIP}:6443") and (mover["manifest"] or "the service keepalived") in problem
-    assert list(test_removal.removing("cp2", **served_by("cp1", mover=mover))["leaving"]) == ["cp2"]
-    assert list(test_removal.removing("cp1", **served_by("cp1", "cp3", mover=mover))["leaving"]) == ["cp1"]
+    assert list(removal.removing("cp2", **served_by("cp1", mover=mover))["leaving"]) == ["cp2"]
+    assert list(removal.removing("cp1", **served_by("cp1", "cp3", mover=mover))["leaving"]) == ["cp1"]
 
 
 def test_another_address_or_a_host_without_the_port_does_not_count():
-    assert test_removal.removing("cp1", **served_by("cp1", mover={**POD, "addresses": ["198.18.64.99"]}))["leaving"]
+    assert removal.removing("cp1", **served_by("cp1", mover={**POD, "addresses": ["198.18.64.99"]}))["leaving"]
     given = served_by("cp1", "w1")
     given["found"] = having(given["found"], ["cp1"], listening=[{"port": 6443, "address": "::", "process": "kube-apiserver"}])
-    assert "no other host can serve" in test_removal.refused("cp1", **given)[0]
+    assert "no other host can serve" in removal.refused("cp1", **given)[0]
 
 
 def test_the_first_control_plane_has_to_serve_the_endpoint():

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import copy
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -19,10 +18,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.endpoint import with_endpoint
 
-from .test_cluster_plan import CLUSTER, LEASE, LEAVING, OURS, WORKERS, control_plane, living, node, request, worker
-from .test_damaged_archives import packed
-from .test_restoration import DEAD, NOW, SNAPSHOT, refused, restored
-from .test_snapshot_archive import SNAPSHOT as DATABASE
+from builders.cluster_plan import CLUSTER, LEASE, LEAVING, OURS, control_plane, living, request
+from builders.damaged_archives import packed
+from builders.restoration import DEAD, NOW, refused, restored
+from builders.restore_named import taken_with, workers_at
+from builders.snapshot_archive import SNAPSHOT as DATABASE
 
 OWN, OTHER = DATABASE[-32:].hex(), "0" * 64
 MEMBER = "cp1:/var/lib/etcd/member/snap/db"
@@ -74,14 +74,6 @@ def test_the_record_of_an_earlier_release_has_only_the_revision(tmp_path: Path) 
     assert keeps_data(resumed(path, {}, True))
     with pytest.raises(Refused, match="has already restored a snapshot"):
         resumed(path, {"revision": 3}, True)
-
-
-def taken_with(endpoint: str | None) -> Any:
-    return {**SNAPSHOT, "cluster": {**copy.deepcopy(CLUSTER), "endpoint": endpoint}}
-
-
-def workers_at(endpoint: str | None) -> dict[str, Any]:
-    return {host: worker(host, endpoint=f"https://{endpoint}") if endpoint else node(host) for host in WORKERS}
 
 
 @pytest.mark.parametrize("archived", [OLD, None])

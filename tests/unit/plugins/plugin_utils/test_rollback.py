@@ -9,26 +9,12 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import COMPONENTS
 
-from .test_cluster_plan import CONTROL_PLANES, LEASE, SIX, at, node, request
-from .test_restoration import SNAPSHOT as ARCHIVE
-from .test_restoration import refused, restored
+from builders.cluster_plan import CONTROL_PLANES, LEASE, SIX, node, request
+from builders.restoration import SNAPSHOT as ARCHIVE, refused, restored
+from builders.rollback import EARLIER, NEW, OLD, SNAPSHOT, cluster
 
-EARLIER, OLD, NEW = "1.36.4", "1.36.5", "1.37.2"
 TRIAL = {"upgrade_trial": True}
-SNAPSHOT = "/var/lib/quorum.kubeadm/snapshots/before-1.37.2-20261128T170000Z.db"
-
-
-def cluster(version=OLD, tried=(), previous=None, **others):
-    state = at(version, **others)
-    for host, found in state["found"].items():
-        found["upgrade"] = {**found["upgrade"], "previous": previous or {}, "snapshots": [SNAPSHOT] if host == "cp2" else []}
-    for host in tried:
-        found = state["found"][host]
-        found["trial"] = {name: {"old": OLD, "new": NEW, "healthy": True} for name in COMPONENTS}
-        found["images"].update({name: f"registry.k8s.io/{name}:v{NEW}" for name in COMPONENTS})
-    return state
 
 
 def plan(procedure, version, state, **more):

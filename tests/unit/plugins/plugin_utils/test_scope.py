@@ -10,8 +10,8 @@ import re
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_scope
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared, scope, summary
 
-from ...task_files import ROOT, included, plays_of, read, tasks
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, plan
+from builders.cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, plan
+from builders.task_files import ROOT, included, plays_of, read, tasks
 
 UNCHANGED = {host: [] for host in SIX}
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.api_server_files import AUDIT_POLICY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import CLUSTER, LEAVING, PLAIN_NODES, living, plan
+from builders.cluster_plan import CLUSTER, LEAVING, PLAIN_NODES, living, plan
 
 HARDENED = {"cluster_security_profile": "hardened", "cluster_encryption_keys": [{"name": "a", "secret": f"{'YWFh' * 10}YWE="}]}
 

@@ -10,59 +10,17 @@ import hashlib
 import os
 import subprocess
 import tarfile
-from collections.abc import Callable
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import (
-    Archive,
-    Contents,
-    Description,
-    archive_name,
-    describe,
-    surplus,
-    taken_at,
-    write,
-    written,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, archive_name, surplus, taken_at, write, written
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-ANSWER = gzip.decompress((Path(__file__).parents[2] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
-SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))
-KEY = "-----BEGIN PRIVATE KEY-----"
-CONTENTS = Contents(files={"/etc/kubernetes/pki/ca.key": KEY}, cluster={"name": "production"}, key="")
-PART = 4096
-CLUSTER: dict[str, Any] = {
-    "name": "production",
-    "version": "1.37.2",
-    "etcd_members": [{"name": "cp1", "peer_urls": ["https://198.18.64.11:2380"]}, {"name": "cp2", "peer_urls": ["https://[fd00::12]:2380"]}],
-}
-
-
-def described(encrypted: bool) -> Description:
-    taken = {"taken": "2026-11-28T17:00:00Z", "revision": 2, "keys": 1, "size": len(SNAPSHOT), "sha256": SNAPSHOT[-32:].hex()}
-    return describe(taken, CLUSTER, "cp1", "sha256:aa", PART, encrypted)
-
-
-def parts() -> list[bytes]:
-    return [gzip.compress(SNAPSHOT[start : start + PART], mtime=0) for start in range(0, len(SNAPSHOT), PART)]
-
-
-def loader(password: str | None) -> DataLoader:
-    made = DataLoader()
-    made.set_vault_secrets([("default", VaultSecret(password.encode()))] if password else [])
-    return made
-
-
-def cipher(password: str | None) -> Callable[[bytes], bytes]:
-    return lambda text: vault.decrypt(loader(password), text)
+from builders.snapshot_archive import CONTENTS, KEY, PART, SNAPSHOT, cipher, described, loader, parts
 
 
 @pytest.fixture(name="sealed")

@@ -27,13 +27,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 from ansible_collections.quorum.kubeadm.tests import reference_pages
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE as ENCRYPTION_FILE
 
-from . import test_change_endpoint as endpoints
-from . import test_encryption as encryption
-from . import test_rollback as versions
-from . import test_rotate_ca as rotations
-from .test_cluster_plan import CONTROL_PLANES, LEASE, node, request
-from .test_restoration import SNAPSHOT
+from builders import change_endpoint as endpoints, encryption, rollback as versions, rotate_ca as rotations
+from builders.cluster_plan import CONTROL_PLANES, LEASE, node, request
+from builders.restoration import SNAPSHOT
 
 HOSTS = (*CONTROL_PLANES, "w1", "w2")
 TIMER = "quorum-renewal.timer on cp2"
@@ -124,7 +122,7 @@ def facts_of(world):
         alike = endpoint.found[host if host in CONTROL_PLANES else "w1"]
         one.update({name: copy.deepcopy(alike[name]) for name in ("endpoint_use", "certificates", "has_old_endpoint") if name in alike})
         if host in CONTROL_PLANES:
-            one.update(encryption={"flag": encryption.FILE, "layout": keys}, damage={"activity": {"lock": "elsewhere" * world.locked}})
+            one.update(encryption={"flag": ENCRYPTION_FILE, "layout": keys}, damage={"activity": {"lock": "elsewhere" * world.locked}})
             one.update(RECORD if world.lease == "restore" else {})
     cluster.update(lease=lease_of(world), documents=endpoint.cluster["documents"], nodes=[one for one in cluster["nodes"] if one["name"] in HOSTS])
     for kind, health in (("nodes", "ready"), ("etcd_members", "healthy")):

@@ -14,9 +14,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.stored_documents import FROM_CONFIGURATION, without_damaged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.objects import diagnose
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
-from .test_causes_objects import facts
-from .test_cluster_plan import Refused, at, plan
+from builders.causes_objects import facts
+from builders.cluster_plan import at, plan
 
 WHOLE = "clusterName: kubernetes\nkubernetesVersion: v1.37.2\nnetworking:\n  dnsDomain: cluster.local\n"
 BROKEN = {

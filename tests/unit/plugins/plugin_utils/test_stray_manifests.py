@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine_condition import read_condition
 
-from .test_cluster_plan import CLUSTER, living, plan
+from builders.cluster_plan import CLUSTER, living, plan
 
 CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/adopt/single.json").read_text(encoding="utf-8"))
 SCHEDULER = CAPTURED["adoption_info"]["cp1"]["files"]["/etc/kubernetes/manifests/kube-scheduler.yaml"]["content"]

@@ -14,13 +14,13 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES
 
-from ...ansible_programs import PRELOAD, run_in
-from ...task_files import ROOT, plays_of
-from ..action.test_host_differences import EL, member
-from ..action.test_worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
-from .test_cluster_plan import CLUSTER, INPUTS, living, plan
-from .test_existing_clusters import by_hand
-from .test_uploads import INPUTS as UPLOADS
+from builders.ansible_programs import PRELOAD, run_in
+from builders.cluster_plan import CLUSTER, INPUTS, living, plan
+from builders.existing_clusters import by_hand
+from builders.host_differences import EL, member
+from builders.task_files import ROOT, plays_of
+from builders.uploads import INPUTS as UPLOADS
+from builders.worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
 
 # An action that writes down the walker's calls. Once Ansible has imported it, the executor's modules are written down too, and none runs.
 WALK = """

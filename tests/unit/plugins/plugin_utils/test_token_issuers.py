@@ -9,9 +9,9 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
 
-from .test_cluster_plan import CONTROL_PLANES, living
-from .test_kubeadm_settings import MANIFEST, on_control_planes, pasted, world
-from .test_kubelet_certificates import plan
+from builders.cluster_plan import CONTROL_PLANES, living
+from builders.kubeadm_settings import MANIFEST, on_control_planes, pasted, world
+from builders.kubelet_certificates import plan
 
 OLD, NEW = "https://kubernetes.default.svc.cluster.local", "https://issuer.example.org"
 FLAG = "service-account-issuer"

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import NodeVersions
 
-from .test_cluster_plan import at, plan
+from builders.cluster_plan import at, plan
 
 OLD, NEW = "1.36.5", "1.37.2"
 

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -15,35 +14,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software import package_repository
 
-from .test_cluster_plan import CONTROL_PLANES, FACTS, RUN, SIX, node, plan, request, with_etcd
+from builders.cluster_plan import CONTROL_PLANES, FACTS, RUN, SIX, node, plan
+from builders.upgrade_paths import LISTED, PATH, old, refusals, upgrade
 
-PATH = ["1.34.3", "1.35.8", "1.36.5", "1.37.2"]
-LISTED = {"cluster_upgrade_path": PATH}
 CGROUP_V1 = {"cluster_kubelet_config": {"failCgroupV1": False}}
-
-
-def old(version="1.33.4", etcd="3.5.21-0"):
-    cluster = with_etcd(*[etcd] * 3, version=version)
-    cluster["cluster"]["addons"] = {}
-    return cluster
-
-
-def upgrade(cluster, online=False, **differs):
-    return make_plan(replace(request(**cluster, procedure="upgrade", **differs), online=online))
 
 
 def versions(made):
     return [made["upgrade"]["version"], *made["upgrade"]["further"]]
-
-
-def refusals(cluster, **differs):
-    with pytest.raises(Refused) as refused:
-        upgrade(cluster, **differs)
-    return [str(problem) for problem in refused.value.problems]
 
 
 @pytest.fixture

@@ -23,12 +23,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.up
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
-from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
 
-from . import test_external_etcd as elsewhere
-from .test_cluster_plan import CONTROL_PLANES, OTHERS, OURS, at, images, plan, request
-from .test_uploads import RECIPIENT
-from .test_verification import healthy
+from builders import external_etcd as elsewhere
+from builders.cluster_plan import CONTROL_PLANES, OTHERS, OURS, at, images, plan, request
+from builders.machines import lay_out
+from builders.uploads import RECIPIENT
+from builders.verification import healthy
 
 FLAG = "bootstrap-defrag-threshold-megabytes"
 ON = [{"name": FLAG, "value": "100"}]

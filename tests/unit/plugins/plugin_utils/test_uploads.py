@@ -27,17 +27,15 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive, newest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import place
-from ansible_collections.quorum.kubeadm.tests.unit.machines import lay_out
 
-from .test_cluster_plan import plan, request
-from .test_refusals import told
-from .test_snapshot_archive import CONTENTS, SNAPSHOT, described, loader, parts
-from .test_verification import NOW, healthy
-from ...needs import need
+from builders.cluster_plan import plan, request
+from builders.machines import lay_out
+from builders.needs import need
+from builders.refusals import told
+from builders.snapshot_archive import CONTENTS, SNAPSHOT, described, loader, parts
+from builders.uploads import INPUTS, RECIPIENT, S3
+from builders.verification import NOW, healthy
 
-RECIPIENT = "age16eky935hp6ex329qcgr5tfuqx4arpcjc2zuympfj5azz6dnax58s7gf3gj"
-S3 = {"endpoint": "https://s3.example.org", "access_key_id": "HIDDENID", "secret_access_key": "HIDDENSECRET"}
-INPUTS = {"snapshot_schedule": "daily", "snapshot_destination": "s3://backups/a", "snapshot_recipients": RECIPIENT, "snapshot_s3": S3}
 TAKEN = archive.taken_at(described(False))
 IDS = ("aaaaaaaa", "11111111")
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import restored
 
-from .test_cluster_plan import request
+from builders.cluster_plan import request
 
 ROOT = Path(__file__).parents[4]
 # Every part of each login has the letters zq.

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from .needs import need
+from builders.needs import need
 
 DAY = 86400
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-FIXTURES = Path(__file__).parent / "fixtures"
+FIXTURES = Path(__file__).parents[1] / "fixtures"
 CAPTURED = {path.name: path.read_text(encoding="utf-8") for path in (FIXTURES / "node").iterdir() if path.is_file()}
 # What node_info tells of this system, the processor's architecture aside.
 DEBIAN = {"id": "debian", "version_id": "12", "codename": "bookworm", "name": "Debian GNU/Linux 12 (bookworm)", "packages": "deb"}

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import OF_NO_CLUSTER
 
-from .machines import DEBIAN, nothing_special
+from builders.machines import DEBIAN, nothing_special
 
 
 def condition(host: str, **differs: Any) -> dict[str, Any]:

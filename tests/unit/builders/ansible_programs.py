@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-COLLECTIONS = Path(__file__).parents[2] / "collections"
+COLLECTIONS = Path(__file__).parents[3] / "collections"
 # By default Ansible looks for results a thousand times a second.
 CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
 # For a test's own action, which Ansible's main process imports. Otherwise the fork of each task and host loads these anew.
@@ -28,7 +28,7 @@ def run_in(directory: Path, program: str, *arguments: str, stdin: str = "", coll
     if not (directory / "ansible.cfg").exists():
         (directory / "ansible.cfg").write_text(CONFIGURATION, encoding="utf-8")
     environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(collections), "ANSIBLE_NOCOLOR": "1"}
-    environment["ANSIBLE_ACTION_PLUGINS"] = str(Path(__file__).with_name("action_plugins"))
+    environment["ANSIBLE_ACTION_PLUGINS"] = str(Path(__file__).parents[1] / "action_plugins")
     command = [sys.executable, str(Path(sys.executable).with_name(program)), *arguments]
     return subprocess.run(command, input=stdin, capture_output=True, text=True, env=environment, cwd=directory, check=False)
 
