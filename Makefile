@@ -73,9 +73,9 @@ test-playbooks: setup-upgrade ## Run the other playbooks on a cluster in contain
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some, SINCE=COMMIT those without a pass since then)
 	tests/long/run $(TESTS) $(if $(SINCE),--since="$(SINCE)")
 
-lint: linters sanity ## Run all linters, ansible-test sanity and Galaxy's importer
+lint: linters sanity ## Run the linters, ansible-test sanity and Galaxy's importer
 
-linters: tools
+linters: tools ## Run yamllint, ansible-lint, ruff, shellcheck, mypy and the changelog's linter
 	yamllint --strict .
 	$(LESS_GC) ansible-lint
 	tests/run_linters

@@ -40,6 +40,7 @@ _raw:
 """
 
 import ast
+import re
 from collections.abc import Iterator
 from pathlib import Path, PurePosixPath
 from typing import Any
@@ -48,6 +49,8 @@ from ansible.plugins.lookup import LookupBase
 
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils."
 SOURCES = Path(__file__).resolve().parents[1] / "module_utils"
+# Parsing whole modules would cost about a second in each run.
+IMPORTS = re.compile(rf"^from {re.escape(PACKAGE)}\S+ import (?:\([^)]*\)|.*)", re.MULTILINE)
 # -S: nothing that is installed on the host takes the place of these modules.
 EXECUTABLE = "#!/usr/bin/python3 -BS\nimport sys\n\nfrom {module} import main\n\nmain(*sys.argv[1:])\n"
 
@@ -57,8 +60,8 @@ def _file(module: str) -> str:
 
 
 def _imported(source: str) -> Iterator[str]:
-    for statement in ast.parse(source).body:
-        if isinstance(statement, ast.ImportFrom) and (statement.module or "").startswith(PACKAGE):
+    for statement in ast.parse("\n".join(IMPORTS.findall(source))).body:
+        if isinstance(statement, ast.ImportFrom):
             name = str(statement.module).removeprefix(PACKAGE)
             yield from [name] if (SOURCES / _file(name)).exists() else (f"{name}.{alias.name}" for alias in statement.names)
 

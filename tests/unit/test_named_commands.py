@@ -16,11 +16,11 @@ ON_EVERY_SYSTEM = """
     apt apt-cache apt-get apt-mark bash cat cd chmod command cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
     sha256sum sudo systemctl systemd-analyze tar test timeout uname
 """
-ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip pipx python ssh ssh-keygen"
+ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip pipx python ssh ssh-keygen uv"
 # Commands that only files with these names may name.
 ELSEWHERE = {
     "age": ("run on the controller", "remote-backups.md", "restoration.py"),
-    "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
+    "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "upload_inputs.py", "download.py"),
     "ansible-runner": ("the page is about it", "operations/awx.md"),
     "ausearch": ("part of every system with SELinux", "endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),

@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
@@ -61,7 +60,7 @@ def test_every_included_file_exists_and_every_task_file_is_included() -> None:
 
 def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
     """Ansible makes the message in any case, and fails where it is about the first of an empty list."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) or [] for path in WIRING if path.suffix == ".yml"]
+    files = [read(path) or [] for path in WIRING if path.suffix == ".yml"]
     entries = [task for file in files if isinstance(file, list) for entry in file for task in entry.get("tasks", [entry])]
     messages = [str(task["ansible.builtin.assert"]["fail_msg"]) for task in tasks(entries) if "ansible.builtin.assert" in task]
     assert messages and [message for message in messages if re.search(r"\| (first|last) }}", message)] == []
@@ -69,13 +68,13 @@ def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
 
 def test_a_host_that_does_not_answer_ends_no_run() -> None:
     """A play that ignores it would be the last one, with the exit status 0, if it were asked by run_once; nothing but the end may come after that."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in (ROOT / "playbooks").rglob("*.yml") if path.name != "end.yml"]
+    files = [read(path) for path in (ROOT / "playbooks").rglob("*.yml") if path.name != "end.yml"]
     plays = [play for file in files if isinstance(file, list) for play in file if "hosts" in play and play.get("ignore_unreachable")]
     assert plays and not [task for play in plays for task in tasks(play["tasks"]) if task.get("run_once")]
 
 
 def test_the_time_for_the_pod_network_counts_wherever_nodes_are_waited_for() -> None:
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in (ROOT / "playbooks").rglob("*.yml")]
+    files = [read(path) for path in (ROOT / "playbooks").rglob("*.yml")]
     every = [task for file in files for entry in file for task in tasks(entry.get("tasks", [entry]))]
     given = [task["vars"].get(f"{role}_timeout") for role in ("calico", "manifests") for task in every if f"{role}_nodes" in task.get("vars", {})]
     given += [task["quorum.kubeadm.wait_for_cluster"].get("timeout") for task in every if "quorum.kubeadm.wait_for_cluster" in task]
@@ -95,21 +94,21 @@ def test_every_package_manager_waits_for_its_lock() -> None:
 
 def test_kubectl_passes_no_proxy() -> None:
     """What modules run has no proxy (module_utils/_base/command.py); a command of its own has that of /etc/environment."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
+    files = [read(path) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
     asking = [task for file in files for task in tasks(file or []) if "kubectl" in str(task.get("ansible.builtin.command"))]
     assert asking and all(task.get("environment", {}).get("NO_PROXY") == "*" for task in asking)
 
 
 def test_no_secret_is_copied_by_way_of_temporary_files() -> None:
     """Those of these modules lie on the controller and in the home of the user who logs in, and stay there where a run is killed."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
+    files = [read(path) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
     hidden = [task for file in files for task in tasks(file or []) if "no_log" in task]
     assert hidden and not [task["name"] for task in hidden if {"ansible.builtin.copy", "ansible.builtin.template"} & set(task)]
 
 
 def test_what_a_killed_run_has_left_at_work_ends_though_no_node_is_visited() -> None:
     """Its clients go on for twelve hours else, and nobody ever deletes their namespace."""
-    (play,) = yaml.safe_load((ROOT / "playbooks/begin.yml").read_text(encoding="utf-8"))
+    (play,) = read(ROOT / "playbooks/begin.yml")
     last = next(number for number, task in enumerate(play["tasks"]) if task.get("ansible.builtin.meta") == "end_play")
     included = [task for task in tasks(play["tasks"][:last]) if task.get("ansible.builtin.include_tasks") == "tasks/maintenance/measure.yml"]
     assert [task["vars"]["step"] for task in included] == ["stop"]
@@ -129,7 +128,7 @@ def test_only_a_restore_brings_members_to_another_version(restore: dict[str, str
 
 def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     (task,) = [
-        task for task in yaml.safe_load((ROOT / "playbooks/tasks/upgrade/prepare.yml").read_text(encoding="utf-8")) if "quorum.kubeadm.etcd_snapshot" in task
+        task for task in read(ROOT / "playbooks/tasks/upgrade/prepare.yml") if "quorum.kubeadm.etcd_snapshot" in task
     ]
     order = ["cp2", "cp3", "cp1", "w1"]
     given: dict[str, Any] = {"walk": {"visits": {"nodes": order}}, "plan": {"upgrade": {"nodes": order}}}

@@ -66,7 +66,7 @@ def start_server(tmp_path: Path) -> Iterator[Server]:
     server = Server(("127.0.0.1", 0), Handler)
     server.context = context
     server.socket = context.wrap_socket(server.socket, server_side=True)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     trust(tmp_path, "server")
     yield server
     server.shutdown()

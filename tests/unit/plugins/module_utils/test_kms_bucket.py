@@ -58,7 +58,7 @@ def server(tmp_path):
     context.load_cert_chain(tmp_path / "ca", tmp_path / "key")
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as made:
         made.socket, made.stored, made.puts = context.wrap_socket(made.socket, server_side=True), b"", 0
-        threading.Thread(target=made.serve_forever, daemon=True).start()
+        threading.Thread(target=made.serve_forever, args=(0.01,), daemon=True).start()
         yield made
         made.shutdown()
 

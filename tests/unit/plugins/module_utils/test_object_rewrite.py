@@ -151,7 +151,7 @@ def tls_server(tmp_path: Path) -> Iterator[tuple[ApiServer, list[tuple[int, byte
     context.verify_mode = ssl.CERT_REQUIRED
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         server.socket = context.wrap_socket(server.socket, server_side=True)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield ApiServer("127.0.0.1", server.server_address[1]), answers
         server.shutdown()
 

@@ -119,7 +119,7 @@ def health_server() -> Iterator[tuple[int, dict[str, tuple[int, str]]]]:
             """Say nothing."""
 
     server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     yield server.server_port, answers
     server.shutdown()
     server.server_close()

@@ -151,6 +151,7 @@ def request_of(world, command):
     return prepared(asked, ControllerFiles(str, str, bytes))
 
 
+@cache
 def situation_of(world, command):
     asked = request_of(world, command)
     return look(asked, read_inputs(asked.variables))
