@@ -61,6 +61,7 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import server_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import greeting  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener import (  # noqa: E402
     bind,
@@ -68,7 +69,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_
     launch,
     listening_process,
     running,
-    server_context,
     stop,
 )
 

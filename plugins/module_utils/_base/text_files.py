@@ -13,9 +13,6 @@ from typing import Iterable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
-# A released name.
-replace = atomic.replace
-
 
 class TextFile(NamedTuple):
     """A file as it is to be, owned by root."""

@@ -32,12 +32,6 @@ KINDS = ("roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s
 CLUSTER_KINDS = "clusterrolebindings.rbac.authorization.k8s.io,clusterroles.rbac.authorization.k8s.io"
 
 
-def objects(namespace: str) -> list[dict[str, Any]]:
-    """A temporary namespace, the account, and what it may do."""
-    place = Place(namespace, namespace, True)
-    return [*place.namespace_objects(), *_account(place)]
-
-
 def _account(place: Place) -> list[dict[str, Any]]:
     metadata = place.metadata(place.name)
     group = "rbac.authorization.k8s.io"

@@ -29,7 +29,6 @@ Ask = Callable[[str, str, Optional[Document]], Tuple[int, Document]]
 # An object has up to 1.5 MiB, and a page of them is in memory.
 PAGE = 50
 ANSWER = 30
-PAUSE = api_retries.PAUSE
 OK, CREATED, NOT_FOUND, CONFLICT, GONE = 200, 201, 404, 409, 410
 # Refusals that the next object would get too.
 PASSING = (429, 500, 502, 503, 504)

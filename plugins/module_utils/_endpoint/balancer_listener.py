@@ -18,7 +18,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, connections, step_records
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
@@ -120,10 +120,6 @@ def answer(connection: socket.socket, context: ssl.SSLContext, page: str) -> str
     finally:
         connection.close()
     return kind
-
-
-# A released name.
-server_context = connections.server_context
 
 
 def bind(port: int) -> socket.socket:

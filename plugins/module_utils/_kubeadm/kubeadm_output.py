@@ -155,22 +155,6 @@ def join_facts(text: str) -> JoinFacts:
     )
 
 
-def certificate_key(text: str) -> str:
-    """Return the key under which `kubeadm init phase upload-certs --upload-certs` stored the certificates.
-
-    It stands alone on its line, so the output of `kubeadm init --upload-certs` and `kubeadm certs certificate-key` serve as well.
-    Source: app/cmd/phases/init/uploadcerts.go.
-
-    Raises KubeadmOutputError when no key is printed (withheld, phase skipped) or when several are.
-    """
-    keys = _distinct(line for line in _lines(text) if _KEY.fullmatch(line))
-    if not keys:
-        raise KubeadmOutputError(f"There is no certificate key in this text: 64 hexadecimal digits alone on a line. {_ending(text)}")
-    if len(keys) > 1:
-        raise _contradiction("certificate keys, not shown here")
-    return keys[0]
-
-
 def _lines(text: str) -> list[str]:
     """The lines kubeadm wrote to standard output, with single spaces within and none around."""
     return [" ".join(line.split()) for line in _KLOG_RECORD.sub("", _INVISIBLE.sub("", text)).split("\n")]

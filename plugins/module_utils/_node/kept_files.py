@@ -80,11 +80,6 @@ def put_back(root: Path, store: str = BEFORE) -> list[str]:
     return changed
 
 
-def write(target: Path, content: bytes, mode: int, owner: tuple[int, int] = (0, 0)) -> None:
-    """The released name of `atomic.write`."""
-    atomic.write(target, content, mode, owner)
-
-
 def forget(root: Path, store: str = BEFORE) -> None:
     """Forget what was kept: what is new works, or what was old is back."""
     shutil.rmtree(root / store, ignore_errors=True)

@@ -20,7 +20,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process as HostProcess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import CertificateError, der_certificate

@@ -89,12 +89,6 @@ class Settings(NamedTuple):
     families: Sequence[str] = ()
 
 
-def objects(namespace: str, nodes: Sequence[str], image: str) -> List[KubernetesObject]:
-    """The namespace with one pod on each node, whatever its taints, and able to run where Pod Security is strict."""
-    place = _labelled(Place(namespace, namespace, True))
-    return [*place.namespace_objects(), *_account_and_pods(place, nodes, image)]
-
-
 def _labelled(place: Place) -> Place:
     return place._replace(labels={**place.labels, LABEL: "true"})
 

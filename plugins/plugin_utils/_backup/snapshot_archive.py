@@ -45,9 +45,6 @@ LARGEST_SECRETS, LARGEST_FILE, MOST_KEY_FILES = 128 * MIB, 4 * MIB, 64
 
 Cipher = Callable[[bytes], bytes]
 
-GZIP = 16 + zlib.MAX_WBITS
-TIME, EtcdMember, describe, taken_at = archive.TIME, archive.EtcdMember, archive.describe, archive.taken_at
-
 
 def checked(parts: Iterable[bytes], description: Description) -> Iterator[bytes]:
     """Pass the compressed parts of a snapshot on; raise RefusedValue at the end when they are not the one that is described."""

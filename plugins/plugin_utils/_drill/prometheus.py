@@ -16,14 +16,10 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 JOB = "quorum"
-
-
-def _seconds(duration: str) -> float:
-    return sum(int(number) * UNITS[unit] for number, unit in re.findall(r"(\d+)(ms|s|m|h)", duration))
 
 
 def _get(url: str) -> bytes:
@@ -59,7 +55,7 @@ class Prometheus:
 
     def delays(self) -> dict[str, float]:
         """The seconds within which each alert fires, by the settings of this Prometheus."""
-        scraping = max((_seconds(one["scrapeInterval"]) + _seconds(one["scrapeTimeout"]) for one in self.targets()), default=0)
+        scraping = max((sum(duration(one[name]) or 0 for name in ("scrapeInterval", "scrapeTimeout")) for one in self.targets()), default=0)
         groups = self._data("rules", type="alert")["groups"]
         return {rule["name"]: scraping + 2 * group["interval"] + rule["duration"] for group in groups for rule in group["rules"]}
 

@@ -15,7 +15,6 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Union
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import durations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.lists import repeated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import component_flags, tables
@@ -283,10 +282,6 @@ def _united(mine: list[Any], theirs: list[Any]) -> list[Any]:
     named = [item.get("name") for item in theirs if isinstance(item, dict)]
     kept = [item for item in mine if not isinstance(item, dict) or item.get("name") not in named]
     return kept + [item for item in theirs if item not in kept]
-
-
-# A released name.
-duration = durations.duration
 
 
 def slips(names: Sequence[str], known: Sequence[str]) -> Iterator[tuple[str, str]]:

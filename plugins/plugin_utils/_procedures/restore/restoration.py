@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import SECRETS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import SECRETS, taken_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import S3
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import CA_CERTIFICATE, ETCD_CA, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_shapes import CLUSTER_SHAPE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Snapshot, commands_to_view
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, Cipher, taken_at
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, Cipher
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods

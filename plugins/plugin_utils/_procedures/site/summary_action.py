@@ -11,11 +11,8 @@ from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import invocation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import PLAYBOOK, protection_lines, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
-
-COLLECTION = str(invocation.COLLECTION)
 
 
 def verify_as_this_run_was_started() -> str:

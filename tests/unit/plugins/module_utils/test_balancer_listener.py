@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.action._balancer_listener import throwaway_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import server_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener import (
     PROCESS,
@@ -25,7 +26,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_
     launch,
     running,
     stop,
-    server_context,
 )
 
 pytestmark = pytest.mark.needs("linux")

@@ -20,7 +20,6 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import (
     JoinFacts,
     KubeadmOutputError,
-    certificate_key,
     join_facts,
     parse_join,
     redact,
@@ -85,15 +84,8 @@ JOINS = {
     "captured/v1.37.2-token-create-two-cas": facts(LAB, "gtadzd.wt0smu7vk7h1me9c", LAB_PIN, LAB_OTHER_PIN),
     "captured/v1.37.2-token-create-two-cas-control-plane": facts(LAB, "67f9b9.38bp3ysmq8fl7hjg", LAB_PIN, LAB_OTHER_PIN, key=LAB_KEY),
 }
-KEYS = {
-    "captured/v1.37.2-certificate-key": "129554d617716823aa3e3ee8f7adf63abc12178bf56e5dda7ac4e7b92600dd83",
-    "captured/v1.37.2-upload-certs": "3474aabeae2a88870fb62afbd33939f623b0308638bf938b9fe47ed14d1793fc",
-    "captured/v1.37.2-upload-certs-skipped": None,
-    "captured/v1.37.2-upload-certs-withheld": None,
-    "captured/v1.37.2-init-two-tokens": JOINS["captured/v1.37.2-init-two-tokens"]["certificate_key"],
-    "captured/v1.37.2-init-verbose-merged": JOINS["captured/v1.37.2-init-verbose-merged"]["certificate_key"],
-    "built/v1.14-init": KEY,
-}
+# Output with a certificate key, or with its place, and without a command.
+KEYS = [f"captured/v1.37.2-{name}" for name in ("certificate-key", "upload-certs", "upload-certs-skipped", "upload-certs-withheld")]
 # Refused input, repeated by kubeadm, with what of it must not be shown.
 REFUSALS = {
     "captured/v1.37.2-join-invalid": ["0123456789", "e1b3dbefd37d67e2"],
@@ -190,23 +182,6 @@ def test_text_without_join_command(name: str) -> None:
     assert not shown(str(error.value), secrets_of(fixture(name)))
 
 
-@pytest.mark.parametrize("name", sorted(KEYS))
-def test_certificate_key(name: str) -> None:
-    expected = KEYS[name]
-    if expected is None:
-        with pytest.raises(KubeadmOutputError, match="no certificate key"):
-            certificate_key(fixture(name))
-    else:
-        assert certificate_key(fixture(name)) == expected
-
-
-def test_two_certificate_keys_contradict() -> None:
-    assert certificate_key(f"{KEY}\n{KEY}\n") == KEY
-    with pytest.raises(KubeadmOutputError, match="different certificate keys") as error:
-        certificate_key(f"{KEY}\n{LAB_KEY}\n")
-    assert not shown(str(error.value), {KEY, LAB_KEY})
-
-
 def test_commands_keep_their_order() -> None:
     two_tokens = parse_join(fixture("captured/v1.37.2-init-two-tokens"))
     assert [(command["token"], command["control_plane"]) for command in two_tokens] == [
@@ -298,13 +273,6 @@ def test_mangled_output_gives_the_same_facts(case: tuple[str, str]) -> None:
     assert join_facts(text) == JOINS[name]
 
 
-@given(mangled(tuple(sorted(name for name, key in KEYS.items() if key))))
-@thoroughly
-def test_mangled_output_gives_the_same_key(case: tuple[str, str]) -> None:
-    name, text = case
-    assert certificate_key(text) == KEYS[name]
-
-
 @given(st.sampled_from(sorted(JOINS)), st.sampled_from(KLOG), st.data())
 @thoroughly
 def test_klog_record_within_a_line(name: str, record: str, data: st.DataObject) -> None:
@@ -324,14 +292,12 @@ def lose_lines(text: str, data: st.DataObject) -> str:
     return "".join(line for line, lost in zip(lines, losses) if not lost)
 
 
-@given(st.sampled_from(ALL), st.sampled_from((cut, lose_lines)), st.sampled_from((join_facts, certificate_key)), st.data())
+@given(st.sampled_from(ALL), st.sampled_from((cut, lose_lines)), st.data())
 @thoroughly
-def test_damaged_output_betrays_nothing(
-    name: str, damage: Callable[[str, st.DataObject], str], parse: Callable[[str], object], data: st.DataObject
-) -> None:
+def test_damaged_output_betrays_nothing(name: str, damage: Callable[[str, st.DataObject], str], data: st.DataObject) -> None:
     text = fixture(name)
     try:
-        parse(damage(text, data))
+        join_facts(damage(text, data))
     except KubeadmOutputError as error:
         assert not shown(str(error), pieces(secrets_of(text)))
 

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe i
     Pod,
     Settings,
     Target,
-    objects,
+    _account_and_pods,
     pairs,
     read_pods,
     run,
@@ -53,8 +53,8 @@ def pulling(number: int, node: str) -> dict[str, Any]:
 
 
 def test_the_pods_stand_on_their_nodes_and_take_little() -> None:
-    namespace, account, *pods = objects("quorum-verify-1", ["cp1", "w1"], IMAGE)
-    assert (namespace["kind"], account["kind"]) == ("Namespace", "ServiceAccount")
+    account, *pods = _account_and_pods(Place("quorum-verify-1", "quorum-verify-1", True), ["cp1", "w1"], IMAGE)
+    assert account["kind"] == "ServiceAccount"
     assert [(pod["metadata"]["name"], pod["spec"]["nodeName"]) for pod in pods] == [("probe-0", "cp1"), ("probe-1", "w1")]
     for pod in pods:
         assert pod["spec"]["tolerations"] == [{"operator": "Exists"}]

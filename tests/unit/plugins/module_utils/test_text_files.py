@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, text_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import FileState, TextFile
 
 WANTED = TextFile("/etc/x", "text\n", 0o644)
@@ -83,5 +83,5 @@ def test_a_name_is_given_to_what_is_on_the_disk(tmp_path: Path, monkeypatch: pyt
 
     monkeypatch.setattr(os, "replace", renames)
     (tmp_path / "x.new").write_text("text")
-    text_files.replace(tmp_path / "x.new", there)
+    atomic.replace(tmp_path / "x.new", there)
     assert done == ["on the disk: text", "renamed"] and there.read_text() == "text"

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import server_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.action._balancer_listener import throwaway_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_listener
@@ -56,7 +57,7 @@ def made_balancer() -> Iterator[Callable[..., int]]:
     listeners: list[socket.socket] = []
 
     def serve(listener: socket.socket, behind: tuple[Behind, ...]) -> None:
-        contexts = [balancer_listener.server_context(one.certificate) if one.certificate else None for one in behind]
+        contexts = [server_context(one.certificate) if one.certificate else None for one in behind]
         count = 0
         while True:
             try:

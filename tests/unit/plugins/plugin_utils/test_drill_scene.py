@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import Place, _account
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, command_recipe, own_means
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import leader_of, look_at_etcd, member_problems, node_problems
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
@@ -165,8 +165,8 @@ def test_the_model_knows_every_fault_and_the_drill_every_row() -> None:
 
 
 def test_access_is_to_configmaps_of_one_namespace() -> None:
-    made = {one["kind"]: one for one in objects("drill")}
-    assert set(made) == {"Namespace", "ServiceAccount", "Role", "RoleBinding"}
+    made = {one["kind"]: one for one in _account(Place("drill", "drill", True))}
+    assert set(made) == {"ServiceAccount", "Role", "RoleBinding"}
     assert [rule["resources"] for rule in made["Role"]["rules"]] == [["configmaps"]]
     assert made["RoleBinding"]["subjects"][0]["namespace"] == "drill"
 

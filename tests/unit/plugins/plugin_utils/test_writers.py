@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.helm import program
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import describe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import destination
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, file_parts, step_records, text_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle import bundle_files
@@ -49,7 +50,7 @@ def host(tmp_path, monkeypatch):
 
 def write_archive(_root, path):
     taken = {"taken": "2026-11-28T17:00:00Z", "revision": 2, "keys": 1, "size": len(SNAPSHOT), "sha256": SNAPSHOT[-32:].hex()}
-    description = snapshot_archive.describe(taken, {"name": "a", "version": "1.37.2", "etcd_members": []}, "cp1", "sha256:aa", len(SNAPSHOT), False)
+    description = describe(taken, {"name": "a", "version": "1.37.2", "etcd_members": []}, "cp1", "sha256:aa", len(SNAPSHOT), False)
     snapshot_archive.write(path, description, {"files": {}, "cluster": {}, "key": ""}, [gzip.compress(SNAPSHOT)], None)
 
 
@@ -82,7 +83,6 @@ WRITERS = {
     "record": ("x", lambda root, path: step_records.store(path, {})),
     "renewal status": (status.STATUS, lambda root, path: status.note(root)),
     "manifest": ("etcd.yaml", lambda root, path: old_manifests.write_manifest(root, "etcd", TEXT)),
-    "released writer": ("x", lambda root, path: kept_files.write(path, b"", 0o644)),
     "backup": (f"backups/{{root}}/{SOURCE}.{DIGEST[:8]}", lambda root, path: backups.keep_copy(root / SOURCE)),
     "backup of a text": (f"backups/x.{DIGEST[:8]}", lambda root, path: backups.keep_text("x", TEXT)),
     "backup of a directory": (f"kept/{SOURCE}", lambda root, path: backups.copy_tree(root / "etc", root / "kept/etc")),
