@@ -3,21 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A CA's certificate and key, in the forms in which people get them. No message shows anything of a key.
 
-`cryptography` is imported where it is used, so that a cluster without its own CAs does not need it.
+`cryptography` is imported where it is used, because ansible-test loads plugins without it.
 """
 
 from __future__ import annotations
 
 import re
-import textwrap
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import constraints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import validity
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
@@ -31,7 +28,7 @@ USAGES = {"serverAuth": "1.3.6.1.5.5.7.3.1", "clientAuth": "1.3.6.1.5.5.7.3.2"}
 _HANDLED = {f"2.5.29.{number}" for number in (15, 17, 19, 30, 31, 32, 33, 36, 37, 54)}
 # Signatures with SHA-1: RSA, ECDSA and DSA.
 _SHA1 = ("1.2.840.113549.1.1.5", "1.2.840.10045.4.1", "1.2.840.10040.4.3")
-_BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----", re.DOTALL)
+_PEM_KEY = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY-----")
 
 
 class Authority(NamedTuple):
@@ -54,21 +51,14 @@ class Unusable(RefusedValue):
         self.fault: Fault = (wrong, write)
 
 
-def _blocks(data: bytes, *labels: str) -> list[bytes]:
-    """The PEM blocks whose label ends so, also if YAML has indented or folded their lines, or left `\\n` in them."""
-    found = _BLOCK.findall(re.sub(r"\\[rn]", "\n", decoded(data, "replace")))
-    wrapped = [(label, textwrap.fill("".join(body.split()), 64)) for label, body in found if label.endswith(labels)]
-    return [f"-----BEGIN {label}-----\n{body}\n-----END {label}-----\n".encode() for label, body in wrapped]
-
-
 def _certificates(data: bytes) -> list[Certificate]:
     from cryptography import x509
     from cryptography.exceptions import UnsupportedAlgorithm
 
-    if _blocks(data, "TRUSTED CERTIFICATE"):
+    if b"-----BEGIN TRUSTED CERTIFICATE-----" in data:
         raise Unusable("its certificate is in OpenSSL's form TRUSTED CERTIFICATE", "convert each such block with `openssl x509 -in trusted.pem -out plain.pem`")
     try:
-        found = [x509.load_pem_x509_certificate(block) for block in _blocks(data, "CERTIFICATE")] or [x509.load_der_x509_certificate(data)]
+        found = x509.load_pem_x509_certificates(data) if b"-----BEGIN " in data else [x509.load_der_x509_certificate(data)]
         # These parts are parsed on first use.
         return list({(one, one.subject, one.issuer, len(one.extensions), _public(one)): one for one in found}.values())
     except UnsupportedAlgorithm:
@@ -83,16 +73,13 @@ def _key(data: bytes) -> Any:
     from cryptography.hazmat.primitives import serialization
     from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
-    encrypted = Unusable("its key is protected by a password", "decrypt it with `openssl pkey`, and encrypt the file with `ansible-vault`")
-    blocks = _blocks(data, "PRIVATE KEY")
-    if len(set(blocks)) > 1:
+    blocks = _PEM_KEY.findall(data)
+    if len(blocks) > 1:
         raise Unusable("its key is more than one key", "give only that of this CA")
-    if blocks and b"Proc-Type:" in blocks[0]:
-        raise encrypted
     try:
-        key = serialization.load_pem_private_key(blocks[0], None) if blocks else serialization.load_der_private_key(data, None)
+        key = serialization.load_pem_private_key(data, None) if blocks else serialization.load_der_private_key(data, None)
     except TypeError:
-        raise encrypted from None
+        raise Unusable("its key is protected by a password", "decrypt it with `openssl pkey`, and encrypt the file with `ansible-vault`") from None
     except UnsupportedAlgorithm:
         key = None
     except ValueError:
@@ -133,7 +120,7 @@ def _issued(issuer: Certificate, certificate: Certificate) -> bool:
         certificate.verify_directly_issued_by(issuer)
     except InvalidSignature:
         return False
-    except (AttributeError, TypeError, ValueError, UnsupportedAlgorithm):  # cryptography before 40, or a signature that it does not check
+    except (TypeError, ValueError, UnsupportedAlgorithm):  # a signature that cryptography does not check
         named, own = _extension(certificate, "AuthorityKeyIdentifier"), _extension(issuer, "SubjectKeyIdentifier")
         return named is None or own is None or named.key_identifier in (None, own.digest)
     return True
@@ -142,10 +129,7 @@ def _issued(issuer: Certificate, certificate: Certificate) -> bool:
 @lru_cache(maxsize=8)  # validating an RSA key is slow, and a plan asks many times
 def parse(certificate: bytes, key: bytes) -> Authority:
     """The CA is the certificate that belongs to the key, and all others must be its issuers. Raises Unusable."""
-    try:
-        from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-    except ImportError:
-        raise Unusable("needs the Python package cryptography on the controller", "install it for the Python that runs Ansible") from None
+    from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
     given, private = _certificates(certificate), _key(key)
     chain = [one for one in given if _public(one) == _public(private)]
@@ -198,11 +182,10 @@ def _extension_faults(one: Certificate, below: int, usages: Sequence[str]) -> It
 def faults(authority: Authority, usages: Sequence[str], now: datetime) -> Iterator[Fault]:
     """Why clients would reject a certificate for these usages that the CA issues now."""
     for below, one in enumerate(_chain(authority)):
-        valid = validity(_pem(one))
-        if valid.not_after <= now:
-            yield f"{_name(one)} expired on {valid.not_after:%Y-%m-%d %H:%M} UTC", "give a valid one"
-        if valid.not_before > now:
-            yield f"{_name(one)} is not valid before {valid.not_before:%Y-%m-%d %H:%M} UTC", "wait until then, or correct the controller's clock"
+        if one.not_valid_after_utc <= now:
+            yield f"{_name(one)} expired on {one.not_valid_after_utc:%Y-%m-%d %H:%M} UTC", "give a valid one"
+        if one.not_valid_before_utc > now:
+            yield f"{_name(one)} is not valid before {one.not_valid_before_utc:%Y-%m-%d %H:%M} UTC", "wait until then, or correct the controller's clock"
         yield from ((f"{_name(one)} {wrong}", write) for wrong, write in _extension_faults(one, below, usages))
 
 

@@ -10,7 +10,6 @@ import ipaddress
 import json
 import ssl
 import subprocess
-import sys
 from datetime import datetime, timezone
 
 import pytest
@@ -33,9 +32,7 @@ FOR_CLIENTS = Issued("clients", ROOT, x509.ExtendedKeyUsage([x509.ExtendedKeyUsa
 FORMS = {
     "plain": str.encode,
     "CRLF": lambda text: text.replace("\n", "\r\n").encode("utf-8-sig"),
-    "UTF-16": lambda text: text.encode("utf-16"),
     "folded": lambda text: text.replace("\n", " ").encode(),
-    "JSON": lambda text: json.dumps(text).encode(),
     "attributes": lambda text: text.replace("-----BEGIN", "Bag Attributes\n  name: ü\n-----BEGIN").encode("latin-1"),
 }
 REFUSED = {
@@ -46,6 +43,7 @@ REFUSED = {
     "decrypt it with": {**OWN.entry, "key": OWN.key_as("TraditionalOpenSSL", password=b"x").decode()},
     "openssl x509 -in": {**OWN.entry, "certificate": trust_anchors(OWN.certificate)},
     "is not an X.509": {**OWN.entry, "certificate": OWN.key},
+    "give PEM or DER": {**OWN.entry, "certificate": json.dumps(OWN.certificate)},
     "'CN=root' has not issued 'CN=cluster'": {**OWN.entry, "certificate": OWN.certificate + ROOT.certificate},
     "'CN=platforms' has not issued": {**OWN.entry, "certificate": OWN.certificate + Issued("platforms").certificate},
     "belongs to 'CN=root', which has issued": {**OWN.entry, "key": ROOT.key},
@@ -122,14 +120,6 @@ def test_files_and_vaults(tmp_path):
     value = read(lambda _text: OWN.key.encode())
     assert own_authorities(value)["etcd"].certificate == OWN.certificate
     assert "PRIVATE" not in repr((value, own_authorities(value)))
-
-
-def test_cryptography_is_needed_only_with_the_input(monkeypatch):
-    entry = Issued("new").entry
-    for name in [name for name in sys.modules if name.startswith("cryptography")]:
-        monkeypatch.setitem(sys.modules, name, None)
-    assert plan()["initialise"]
-    assert "needs the Python package cryptography" in said(cluster=entry)[0]
 
 
 def test_name_constraints():
