@@ -37,6 +37,7 @@ _raw:
 
 import difflib
 import os
+import platform
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -63,7 +64,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import invo
 NAMESPACE = invocation.NAMESPACE
 COLLECTION = invocation.COLLECTION
 # As in meta/runtime.yml.
-OLDEST_CORE = (2, 19)
+OLDEST_CORE = (2, 22)
+OLDEST_PYTHON = (3, 15)
+INSTALL = "install a later one, for example with `uv tool install --python 3.15 ansible-core`"
 # Options that only show what a playbook has.
 SHOWING = ("syntax", "listhosts", "listtasks", "listtags")
 
@@ -73,11 +76,12 @@ def is_ours(playbook: str) -> bool:
     return bool(invocation.playbook_name(playbook))
 
 
-def version_problems(version: str) -> Iterator[Problem]:
-    """An older ansible-core only warns, and fails in the middle of a run."""
-    if tuple(map(int, version.split(".")[:2])) < OLDEST_CORE:
-        wanted = ".".join(map(str, OLDEST_CORE))
-        yield Problem(f"ansible-core {version}", f"is older than {wanted}, which this collection requires", f"install ansible-core {wanted} or later")
+def version_problems(core: str, python: str) -> Iterator[Problem]:
+    """Of an older ansible-core Ansible only warns, and the run would fail in the middle."""
+    for name, version, oldest in (("ansible-core", core, OLDEST_CORE), ("Python", python, OLDEST_PYTHON)):
+        if tuple(map(int, version.split(".")[:2])) < oldest:
+            wanted = ".".join(map(str, oldest))
+            yield Problem(f"{name} {version}", f"is older than {wanted}, which this collection requires on the controller", INSTALL)
 
 
 def _entries(sources: Sequence[str]) -> list[Path]:
@@ -115,7 +119,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             encodings = inventory_encoding.problems(started.sources)
             # The groups of a file that was misread say nothing.
             misread = [problem for problem in encodings if problem.wrong != inventory_encoding.BECOMES_A_HOST]
-            of_ansible = list(version_problems(__version__)) or interfaces.problems(self._loader)
+            of_ansible = list(version_problems(__version__, platform.python_version())) or interfaces.problems(self._loader)
             problems = [*of_ansible, *(misread or inventory_groups.problems(groups, started)), *self._unreadable(groups, started.sources)]
             if problems:
                 heading = "The run cannot start; nothing on any host was changed."

@@ -78,8 +78,8 @@ def test_how_it_ends(runs: dict[str, Ended], name: str, well: bool, line: str) -
 def test_an_older_ansible_is_refused() -> None:
     required = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text(encoding="utf-8"))["requires_ansible"]
     assert required == f">={'.'.join(map(str, cluster_hosts.OLDEST_CORE))}.0"
-    (problem,) = cluster_hosts.version_problems("2.16.20")
-    assert str(problem).startswith("ansible-core 2.16.20: is older than 2.19") and not list(cluster_hosts.version_problems("2.20.0rc1"))
+    assert [problem.subject for problem in cluster_hosts.version_problems("2.21.4", "3.14.2")] == ["ansible-core 2.21.4", "Python 3.14.2"]
+    assert not list(cluster_hosts.version_problems("2.23.0rc1", "3.15.0"))
 
 
 def test_whose_playbook_it_is() -> None:
