@@ -61,8 +61,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_e
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output import invocation
 
-NAMESPACE = invocation.NAMESPACE
-COLLECTION = invocation.COLLECTION
 # As in meta/runtime.yml.
 OLDEST_CORE = (2, 22)
 OLDEST_PYTHON = (3, 15)
@@ -114,18 +112,17 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         options = context.CLIARGS
         if not any(options.get(name) for name in SHOWING):
             given = (variables or {}).get("groups", {})
-            groups = {str(name): [str(host) for host in hosts if host != inventory_encoding.MARK] for name, hosts in given.items()}
+            groups = {str(name): [str(host) for host in hosts] for name, hosts in given.items()}
             started = self._started(options, groups)
-            encodings = inventory_encoding.problems(started.sources)
             # The groups of a file that was misread say nothing.
-            misread = [problem for problem in encodings if problem.wrong != inventory_encoding.BECOMES_A_HOST]
+            misread = inventory_encoding.problems(started.sources)
             of_ansible = list(version_problems(__version__, platform.python_version())) or interfaces.problems(self._loader)
             problems = [*of_ansible, *(misread or inventory_groups.problems(groups, started)), *self._unreadable(groups, started.sources)]
             if problems:
                 heading = "The run cannot start; nothing on any host was changed."
                 Display().display("\n".join([heading, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
                 raise AnsibleLookupError(f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; the lines above say what to write or do")
-            for warning in [*map(str, encodings), *inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
+            for warning in [*inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
                 Display().warning(warning)
         # Variables of the inventory are not known yet, so the first play skips these hosts if the topology does not use them.
         there = inventory_groups.cluster_groups((variables or {}).get("groups", {}), inventory_groups.CANDIDATES)
@@ -139,7 +136,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             if os.access(path, os.R_OK) and path.stat().st_size > FILE.size:
                 yield Problem(_place_of_limit(path), FILE.too_large, "make it smaller")
                 continue
-            if os.access(path, os.R_OK) and (fault := inventory_encoding.yaml_fault(path.read_bytes())):
+            if os.access(path, os.R_OK) and (fault := inventory_encoding.fault(path.read_bytes(), is_yaml=True)):
                 yield Problem(str(path), fault, SAVE_AS_UTF8)
                 continue
             try:

@@ -7,20 +7,16 @@ from __future__ import annotations
 
 import os
 import re
-from codecs import BOM_UTF8
+from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-import yaml
 from ansible import constants
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, decoded, why_not_utf8
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 
-# Before a comment or an empty line of an INI file, the mark becomes a host of this name, and the rest is read well.
-MARK = "\ufeff"
-BECOMES_A_HOST = "begins with a byte-order mark, which Ansible takes for the name of a host"
-HIDES_THE_START = "begins with a byte-order mark, so Ansible misreads its first line"
+YAML_SUFFIXES = (".yml", ".yaml", ".json")
 
 
 def _is_ignored(name: str) -> bool:
@@ -36,33 +32,20 @@ def _files(paths: Iterable[Path]) -> Iterator[Path]:
             yield path
 
 
-def yaml_fault(data: bytes) -> str:
-    """YAML may begin with UTF-8's mark, unless it is encrypted."""
-    return HIDES_THE_START if data.startswith(BOM_UTF8 + b"$ANSIBLE_VAULT") else why_not_utf8(data)
-
-
-def _is_yaml(data: bytes) -> bool:
+def fault(data: bytes, is_yaml: bool) -> str:
+    """Return why Ansible would misread a file, or nothing. It shows no content, which may be secret."""
     try:
-        return isinstance(yaml.compose(decoded(data, "replace"), yaml.SafeLoader), yaml.MappingNode)
-    except yaml.YAMLError:
-        return False
-
-
-def _fault(path: Path) -> str:
-    data = path.read_bytes()
-    if not (data.startswith(BOM_UTF8) or why_not_utf8(data)):
-        return ""
-    # Without a group it is no inventory, but perhaps a certificate beside one.
-    if not (path.suffix in (".ini", ".yml", ".yaml") or _is_yaml(data) or re.search(r"^\s*\[|^\$ANSIBLE_VAULT", decoded(data, "replace"), re.MULTILINE)):
-        return ""
-    if data.startswith(UTF16_MARKS) or path.suffix in (".yml", ".yaml") or _is_yaml(data):
-        return yaml_fault(data)
-    # An INI file may have other bytes than UTF-8, and so may a program.
-    if not data.startswith(BOM_UTF8):
-        return ""
-    return BECOMES_A_HOST if re.match(rb"[ \t]*([#\r\n]|$)", data.removeprefix(BOM_UTF8)) else HIDES_THE_START
+        text = data.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        # A program, or a certificate in DER.
+        is_binary = not is_yaml and b"\0" in data and not data.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+        return "" if is_binary else "is not UTF-8 text"
+    # Only the YAML parser skips the mark.
+    is_misread = data.startswith(BOM_UTF8) and (not is_yaml or text.startswith("$ANSIBLE_VAULT"))
+    return "begins with a byte-order mark" if is_misread else ""
 
 
 def problems(sources: Iterable[str]) -> list[Problem]:
     """Of the files with hosts behind the values of -i."""
-    return [Problem(str(path), fault, SAVE_AS_UTF8) for path in _files(map(Path, sources)) if (fault := _fault(path))]
+    faults = {path: fault(path.read_bytes(), path.suffix in YAML_SUFFIXES) for path in _files(map(Path, sources))}
+    return [Problem(str(path), wrong, SAVE_AS_UTF8) for path, wrong in faults.items() if wrong]

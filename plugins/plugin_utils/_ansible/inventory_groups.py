@@ -11,7 +11,6 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_encoding import MARK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
@@ -109,7 +108,7 @@ def problems(groups: Mapping[str, Sequence[str]], started: Started) -> Iterator[
 
 def outside(groups: Mapping[str, Sequence[str]], planned: Collection[str]) -> list[str]:
     """The line of the plan that names the inventory's other hosts, by group. It is no warning: many inventories have machines for other purposes."""
-    others = {name: [host for host in hosts if host not in planned and host not in ("localhost", MARK)] for name, hosts in groups.items() if name != "all"}
+    others = {name: [host for host in hosts if host not in planned and host != "localhost"] for name, hosts in groups.items() if name != "all"}
     # Groups that look like ours come first, so that a long list does not hide them.
     named = [f"{name} ({_shown(others[name])})" for name in sorted(others, key=lambda name: meant(name) is None) if others[name]]
     hint = " The group etcd is used only with cluster_etcd_topology: dedicated." if others.get("etcd") else ""

@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import IO
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import from_utf16
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 HEADER = b"age-encryption.org/v1\n"
@@ -45,7 +44,7 @@ def is_encrypted(path: Path) -> bool:
 
 def secret_keys(identity: str) -> list[str]:
     """The keys in the text of an identity file."""
-    return re.findall(r"AGE-SECRET-KEY-1[0-9A-Z]{58}", from_utf16(identity))
+    return re.findall(r"AGE-SECRET-KEY-1[0-9A-Z]{58}", identity)
 
 
 def decrypted(path: Path, identity: str, scratch: str = "") -> IO[bytes]:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, why_not_utf8
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -159,10 +159,8 @@ def check_files(situation: Situation) -> Iterator[Problem]:
         # The only kind of file that the collection parses.
         if b"EncryptionConfiguration" in data and (found := yaml_excess(data, INPUT)):
             yield Problem("cluster_files", f"{source} {found.wrong}", SMALLER)
-        elif data.startswith(UTF16_MARKS):
-            yield Problem("cluster_files", f"{source} {why_not_utf8(data)}", SAVE_AS_UTF8)
-        elif why_not_utf8(data):
-            yield Problem("cluster_files", f"{source} cannot be read on the controller: it is not UTF-8 text", "write the path of a text file")
+        elif data.decode(errors="ignore").encode() != data:
+            yield Problem("cluster_files", f"{source} cannot be read on the controller: it is not UTF-8 text", f"write the path of a text file; {SAVE_AS_UTF8}")
         elif "\ufeff-----BEGIN ".encode() in data:
             # The file is written as it is, and Go does not find a PEM block that follows the mark.
             yield Problem("cluster_files", f"{source} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it", SAVE_AS_UTF8)

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Users' files as Notepad and PowerShell save them."""
 
+import ssl
+
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -14,8 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kub
 
 from builders.ansible_programs import run_in
 from builders.cluster_plan import plan
+from builders.company import ROOT
 
-MARKED = pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be"])
 PEM = "-----BEGIN CERTIFICATE-----\n"
 SAVE = "; save it as UTF-8 without a byte-order mark (BOM)"
 PLAY = "- hosts: \"{{ lookup('quorum.kubeadm.cluster_hosts') }}\"\n  gather_facts: false\n  tasks: [{ansible.builtin.debug: }]\n"
@@ -34,13 +36,14 @@ def started(directory, playbook="play.yml"):
 
 
 def test_what_ansible_misreads_of_an_inventory_is_refused(tmp_path):
-    first_line = "begins with a byte-order mark, so Ansible misreads its first line"
+    marked = "begins with a byte-order mark"
     files = {
-        "ansi.yml": ("workers:\n  # Büro\n  hosts: {w1: }\n", "cp1252", "has a character in line 2 that is not UTF-8"),
-        "notepad": ("[workers]\nw2\n", "utf-8", first_line),
-        "powershell": ("[workers]\nw3\n", "utf-16-le", "is saved as UTF-16"),
-        "group_vars/all/cluster.yml": ("cluster_name: lab\n", "utf-16-be", "is saved as UTF-16"),
-        "group_vars/all/vault.yml": ("$ANSIBLE_VAULT;1.1;AES256\n3030\n", "utf-8", first_line),
+        "ansi.yml": ("workers:\n  # Büro\n  hosts: {w1: }\n", "cp1252", "is not UTF-8 text"),
+        "commented": ("# lab\n[workers]\nw4\n", "utf-8", marked),
+        "notepad": ("[workers]\nw2\n", "utf-8", marked),
+        "powershell": ("[workers]\nw3\n", "utf-16-le", "is not UTF-8 text"),
+        "group_vars/all/cluster.yml": ("cluster_name: lab\n", "utf-16-be", "is not UTF-8 text"),
+        "group_vars/all/vault.yml": ("$ANSIBLE_VAULT;1.1;AES256\n3030\n", "utf-8", marked),
     }
     saved(tmp_path / "inventory/hosts.yml", "control_planes: {hosts: {cp1: }}\n")
     for name, (text, encoding, _wrong) in files.items():
@@ -50,14 +53,11 @@ def test_what_ansible_misreads_of_an_inventory_is_refused(tmp_path):
 
 
 def test_what_ansible_reads_well_is_accepted(tmp_path):
-    saved(tmp_path / "inventory/commented", "# lab\n[control_planes]\ncp1\n")
-    saved(tmp_path / "inventory/yaml", "workers:\n  hosts: {w1: }\n")
-    saved(tmp_path / "inventory/ansi", "# Büro\n[workers]\nw2\n", "cp1252")
+    saved(tmp_path / "inventory/hosts.yml", "control_planes: {hosts: {cp1: }}\nworkers: {hosts: {w1: }}\n")
     saved(tmp_path / "inventory/notes.txt", "notes", "utf-16-le")
     saved(tmp_path / "inventory/group_vars/all.yml", "cluster_name: lab\n")
     status, output = started(tmp_path)
-    assert (status, output.count("Hello world!"), output.count(SAVE), output.count("Left out")) == (0, 3, 1, 0), output
-    assert f"commented: begins with a byte-order mark, which Ansible takes for the name of a host{SAVE}" in output
+    assert (status, output.count("Hello world!"), output.count(SAVE), output.count("Left out")) == (0, 2, 0, 0), output
 
 
 def test_adopt_names_the_mark(tmp_path):
@@ -66,30 +66,26 @@ def test_adopt_names_the_mark(tmp_path):
     assert status and "- hosts: begins with a byte-order mark" in output
 
 
-@MARKED
-def test_manifests(tmp_path, encoding):
-    path = saved(tmp_path / "a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  place: |\n    Büro\n", encoding)
+def test_manifests(tmp_path):
+    path = saved(tmp_path / "a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  place: |\n    Büro\n")
     for source in (path, str(tmp_path), f"file://{path}"):
         assert [one["data"] for one in manifest_source.documents(source)] == [{"place": "Büro\n"}]
 
 
-@MARKED
-def test_patches(tmp_path, encoding):
-    saved(tmp_path / "etcd.json", '{"spec": {}}\n', encoding)
+def test_patches(tmp_path):
+    saved(tmp_path / "etcd.json", '{"spec": {}}\n')
     assert not list(kubeadm_patches.faults(str(tmp_path))) and kubeadm_patches.read(str(tmp_path))[0]["content"] == '{"spec": {}}\n'
 
 
-@MARKED
-def test_the_first_line_of_helmignore(tmp_path, encoding):
+def test_the_first_line_of_helmignore(tmp_path):
     for name in (".helmignore", "Chart.yaml", "passwords"):
-        saved(tmp_path / name, "passwords\n", encoding)
+        saved(tmp_path / name, "passwords\n")
     assert list(chart_source.files_of(tmp_path)) == [".helmignore", "Chart.yaml"]
 
 
-@MARKED
-def test_an_identity_of_age(tmp_path, encoding):
+def test_an_identity_of_age(tmp_path):
     key = "AGE-SECRET-KEY-1" + "Q" * 58
-    assert age.secret_keys(DataLoader().get_text_file_contents(saved(tmp_path / "key.txt", f"{key}\n", encoding))) == [key]
+    assert age.secret_keys(DataLoader().get_text_file_contents(saved(tmp_path / "key.txt", f"{key}\n"))) == [key]
 
 
 def test_the_certificates_of_a_mirror(tmp_path):
@@ -105,11 +101,18 @@ def test_files_for_control_planes(tmp_path):
         with pytest.raises(Refused, match="ca.pem has a byte-order mark, and Kubernetes ignores"):
             warnings(**marked)
     assert "byte-order" not in warnings(content=PEM)
-    with pytest.raises(Refused, match="ca.pem is saved as UTF-16; save it as UTF-8"):
+    with pytest.raises(Refused, match="ca.pem .* not UTF-8 text; .*save it as UTF-8"):
         warnings(source=saved(tmp_path / "ca.pem", PEM, "utf-16-le"))
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_certificate_beside_the_inventory_is_not_refused(tmp_path, encoding):
-    (tmp_path / "ca.pem").write_text("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", encoding=encoding)
+def test_a_binary_file_beside_the_inventory_is_not_refused(tmp_path):
+    (tmp_path / "ca.der").write_bytes(ssl.PEM_cert_to_DER_cert(ROOT.certificate))
     assert inventory_encoding.problems([str(tmp_path)]) == []
+
+
+def test_utf16_is_refused_in_manifests_and_patches(tmp_path):
+    path = saved(tmp_path / "etcd.json", '{"spec": {}}\n', "utf-16-le")
+    with pytest.raises(manifest_source.ManifestError, match="etcd.json .*utf-8"):
+        manifest_source.documents(path)
+    ((wrong, _write),) = kubeadm_patches.faults(str(tmp_path))
+    assert "etcd.json" in wrong and "utf-8" in wrong
