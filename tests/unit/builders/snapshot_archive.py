@@ -14,8 +14,9 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import describe
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Contents, Description, describe
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Contents, Description
 
 ANSWER = gzip.decompress((Path(__file__).parents[1] / "fixtures" / "upgrade" / "snapshot.json.gz").read_bytes()).splitlines(keepends=True)
 SNAPSHOT = b"".join(etcd_snapshot.blobs(ANSWER))

@@ -16,8 +16,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, archive_name, surplus, taken_at, write, written
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import Archive, archive_name, surplus, write, written
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 from builders.snapshot_archive import CONTENTS, KEY, PART, SNAPSHOT, cipher, described, loader, parts
