@@ -145,7 +145,9 @@ def test_one_file_builds_a_cluster_behind_a_load_balancer_whose_check_is_observe
     add_balancer(lab, **REPORTER)
     # The default directory would not count where the tests run in a container.
     cluster.run("snapshot", cluster_snapshot_directory=tmp_path / "archives", snapshot_encrypt=False)
-    checks.assert_no_request_lost(cluster.run("renew_certificates", "--limit=cp2", renew_all="yes")).says("cp2.* load balancer")
+    # Only a worker measures behind a load balancer.
+    run = checks.assert_no_request_lost(cluster.run("renew_certificates", "--limit=cp2,w1", renew_all="yes"))
+    assert re.search(r"Fail the load balancer's health check.*\nchanged: \[cp2\]", run.output)
     assert protections_off(cluster) == set()
 
 
