@@ -84,10 +84,13 @@ def surface(options: Mapping[str, Any], nested: str) -> dict[str, Any]:
 def test_options_and_check_mode(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     spec, check_mode, logs = interface(name, monkeypatch)
     documented = shown()[f"quorum.kubeadm.{name}"]["doc"]
-    assert surface(documented["options"], "suboptions") == surface(spec, "options")
+    assert surface(documented.get("options", {}), "suboptions") == surface(spec, "options")
     assert name not in PUBLIC or (documented["attributes"]["check_mode"]["support"] != "none") == check_mode
     # kubeadm's documents, in which environment variables can be secrets.
     assert not (logs and any(option.endswith("configuration") for option in spec))
+    # Ansible logs the options of a step as one text.
+    of_steps = [named for step in spec.values() if step.get("type") == "dict" for named in step.get("options", {}).items()]
+    assert not (logs and any(option.endswith("configuration") or rules.get("no_log") for option, rules in of_steps))
 
 
 @pytest.mark.parametrize("name", PUBLIC)
