@@ -23,7 +23,7 @@
     KUBECACHEDIR: /dev/null
   vars:
     __hosts_read_only: true
-    serving: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars) }}"
+    serving: "{{ ansible_play_hosts | quorum.kubeadm._serving(hostvars) }}"
   tasks:
     - name: Gather facts about the hosts
       quorum.kubeadm._plan:

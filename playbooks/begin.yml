@@ -5,7 +5,7 @@
 # `written_objects` are those of kubeadm that it writes, as the module admission_info names them.
 # `has_other_work` is set if the playbook also works on nodes without visiting them: if none needs a visit, nothing is printed.
 - name: Start the procedure
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -113,7 +113,7 @@
         # The host has to stay in the run until the Lease is released.
         - name: Record the failure
           ansible.builtin.set_fact:
-            visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+            visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm._why_failed }}"
 
     - name: End the run after a failure
       ansible.builtin.include_tasks: tasks/maintenance/not_started.yml

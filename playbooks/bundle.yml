@@ -1,7 +1,7 @@
 ---
 # Fetches everything that the inventory needs into cluster_bundle_path, and contacts no host: docs/install/bundle.md.
 - name: Make the bundle
-  hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
+  hosts: "{{ lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   tasks:
     - name: Fetch what the bundle lacks

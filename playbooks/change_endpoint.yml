@@ -6,7 +6,7 @@
     procedure: change_endpoint
 
 - name: Test the network for the new endpoint
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -23,7 +23,7 @@
     - name: Check that pods will still reach the API
       ansible.builtin.import_tasks: tasks/dns_and_api/check.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'move_api') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'move_api') }}"
       when: plan.todo | length > 0
 
     - name: Test the network
@@ -100,7 +100,7 @@
   when: not ansible_check_mode
 
 - name: Print the next steps
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -112,4 +112,4 @@
         step: summary
         plan: "{{ plan | combine({'closing': plan.closing + downtime}) }}"
       run_once: true
-      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0

@@ -6,7 +6,7 @@
     procedure: drill
 
 - name: Run the failover drill
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

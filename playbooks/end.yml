@@ -3,13 +3,13 @@
 # Follows visits.yml, whatever has happened: reports the downtime, releases the Lease, and fails if the work on a node failed.
 # `uncordon_advice` is a further way to return a node to service, if the procedure has one; {hosts} is replaced by the hosts.
 - name: Finish the procedure
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   # No rescue and no always would be reached otherwise.
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits + ([] if is_intended else late_harm) }}"
+    failed: "{{ walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars, at_end=true) + outside_visits + ([] if is_intended else late_harm) }}"
     # A run that has changed nothing keeps no other procedure out. These two work on all hosts before their first visit.
     is_unfinished: >-
       {{ failed | length > 0
@@ -24,7 +24,7 @@
       {{ measured_records.results | default([]) | map(attribute='harm', default=[]) | flatten | map('regex_replace', '^', 'a client saw harm: ') }}
     outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run after an error'], []) }}"
     control_planes_up: "{{ plan.order.control_planes | select('in', plan.nodes) | reject('in', plan.left_behind.hosts) }}"
-    serving: "{{ control_planes_up | default([plan.primary], true) | quorum.kubeadm.standing(hostvars) | first }}"
+    serving: "{{ control_planes_up | default([plan.primary], true) | quorum.kubeadm._standing(hostvars) | first }}"
   tasks:
     - name: End the play if no node needed work
       ansible.builtin.meta: end_play
@@ -100,7 +100,7 @@
               vars:
                 problems: "{{ [failed, lost, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
                 lost: "{{ __report.cost.lost_writes | default(0) | ternary(['Acknowledged writes are lost: run quorum.kubeadm.verify to check etcd.'], []) }}"
-                cordoned: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
+                cordoned: "{{ plan.visits | quorum.kubeadm._still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
                 left: "{{ cordoned | join(', ') }}: still cordoned, as an earlier run left {{ (cordoned | length > 1) | ternary('them', 'it') }}."
                 other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"
                 # A gate or a stop may halt the same command again before it gets to those nodes.

@@ -7,7 +7,7 @@
 
 - name: Gather facts and plan
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.
-  hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
+  hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   tasks:
     - name: Gather facts and plan

@@ -33,7 +33,7 @@
         rolespec_validate: false
       vars:
         kubelet_certificates_state: absent
-      when: plan.kubelet_certificates.approver_goes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: plan.kubelet_certificates.approver_goes and walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
 - name: Configure the orderly shutdown
   ansible.builtin.import_playbook: tasks/shutdown/reconfigure.yml

@@ -6,7 +6,7 @@
     procedure: remove_node
 
 - name: Check that the unreachable nodes are down
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -47,7 +47,7 @@
     work: ../remove_node/work.yml
 
 - name: Update the remaining hosts
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -55,27 +55,27 @@
     - name: Remove the nodes from the endpoint
       ansible.builtin.include_tasks: tasks/remove_node/forget.yml
       # Who could not be taken out of the cluster goes on serving it.
-      when: plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
     - name: Remove the nodes from the forwarded ports
       ansible.builtin.include_tasks: tasks/endpoint/forwarders.yml
       vars:
         forwarder_hosts: "{{ plan.forwarding.updated }}"
       run_once: true
-      when: plan.forwarding.updated is defined and not plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: plan.forwarding.updated is defined and not plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
     - name: Remove the nodes from the firewall rules
       ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when:
         - plan.firewall_changes and inventory_hostname in plan.firewall.openings
-        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
     - name: Remove the nodes from the hosts that may scrape metrics
       ansible.builtin.import_tasks: tasks/nodes/metrics.yml
       when:
         - inventory_hostname in plan.metrics.addresses and found.node.exposes_metrics | default(false)
         - plan.metrics.networks != plan.inputs.metrics_networks
-        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
 - name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: kubeconfig.yml
@@ -86,7 +86,7 @@
     procedure: remove_node
 
 - name: Print the next steps
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
   gather_facts: false
   tasks:
     - name: Print the next steps
@@ -94,4 +94,4 @@
         step: summary
         plan: "{{ planned.plan }}"
       run_once: true
-      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0

@@ -6,7 +6,7 @@
     procedure: renew_certificates
 
 - name: Recover nodes whose certificates have expired
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -71,7 +71,7 @@
     procedure: renew_certificates
 
 - name: End the exemption from admission rules
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -7,7 +7,7 @@
     __hosts_read_only: true
 
 - name: Repair the cluster
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   # The facts of a host that has dropped out would be stale in the next round.
   any_errors_fatal: true

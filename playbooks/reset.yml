@@ -6,7 +6,7 @@
     procedure: reset
 
 - name: Reset all hosts of the cluster
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

@@ -12,7 +12,7 @@
   ansible.builtin.import_playbook: site_endpoint.yml
 
 - name: Restore the snapshot
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('initialise') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('initialise') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -33,7 +33,7 @@
   ansible.builtin.import_playbook: site_init.yml
 
 - name: Connect the workers to the restored control plane
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('restore_staying') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('restore_staying') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

@@ -7,7 +7,7 @@
 
 # They serve nobody, and the Lease and the visits may need them.
 - name: Roll back the components that are not healthy
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('failing_trial') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('failing_trial') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -29,7 +29,7 @@
   vars:
     procedure: rollback
     everybody: >-
-      {{ hostvars | quorum.kubeadm.with_etcd_hosts if hostvars | default({}) | quorum.kubeadm.planned_hosts('failing_trial') | length > 0 else [] }}
+      {{ hostvars | quorum.kubeadm._with_etcd_hosts if hostvars | default({}) | quorum.kubeadm._planned_hosts('failing_trial') | length > 0 else [] }}
 
 # The procedure that is named here counts there, too.
 - name: Roll back the cluster

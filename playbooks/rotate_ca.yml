@@ -6,7 +6,7 @@
     procedure: rotate_ca
 
 - name: Check the old CAs and what depends on them
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -37,7 +37,7 @@
     round: _again
 
 - name: Print the next steps
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups(['control_planes', 'workers']) }}"
   gather_facts: false
   tasks:
     - name: Print the next steps
@@ -45,4 +45,4 @@
         step: summary
         plan: "{{ planned.plan }}"
       run_once: true
-      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+      when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0

@@ -6,7 +6,7 @@
     procedure: rotate_encryption_key
 
 - name: Check the encrypted objects
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars: &searches
@@ -63,7 +63,7 @@
   vars:
     procedure: rotate_encryption_key
     plan: "{{ planned.plan }}"
-    goes_on: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0 }}"
+    goes_on: "{{ walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0 }}"
   tasks:
     - name: End the play if nodes only return to service
       ansible.builtin.meta: end_play
@@ -112,7 +112,7 @@
     procedure: rotate_encryption_key
 
 - name: Print the next steps
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars: *searches

@@ -13,7 +13,7 @@
 # vip.yml also runs the role port_forwarder, for cluster_forwarded_ports.
 # A load balancer is not set up here: site_prepare.yml has tested it. It may ask the same health reporters.
 - name: Set up the control plane endpoint
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('endpoint') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -24,7 +24,7 @@
 
 # Above all for a restore, which would stop the other control planes although the primary has not read the snapshot.
 - name: Check that every host is prepared
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Check that no host has failed

@@ -3,7 +3,7 @@
 # Waits until the nodes and DNS work, installs cluster_charts, and prints the summary.
 # It runs the role kubelet_certificates, and control_plane_files in check mode, to report drift.
 - name: Finish
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('finish') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -67,7 +67,7 @@
       quorum.kubeadm._dns_and_api:
         evictions: "{{ __work.evictions }}"
       vars:
-        __work: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'finish') }}"
+        __work: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster | default({}, true), 'finish') }}"
       when: __work | length > 0 and not (ansible_check_mode and (plan.initialise or plan.restore is not none))
       delegate_to: "{{ plan.primary }}"
       run_once: true

@@ -3,7 +3,7 @@
 # Runs the role kubeadm_init on the primary. In a new cluster, that is the first host of control_planes. In an existing one, it is a control plane that
 # serves, and the role only provides the kubeconfigs.
 - name: Initialise or check the cluster
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('initialise') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('initialise') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -32,7 +32,7 @@
         kubeadm_init_keep_kubeconfig: "{{ plan.inputs.kubeadm_defaults and not plan.initialise }}"
         # Those who join get them with their credentials.
         kubeadm_init_upload_certificates: false
-        kubeadm_init_authorities: "{{ query('quorum.kubeadm.own_authorities') if plan.initialise and plan.restore is none else [] }}"
+        kubeadm_init_authorities: "{{ query('quorum.kubeadm._own_authorities') if plan.initialise and plan.restore is none else [] }}"
         kubeadm_init_reset: "{{ node.reset }}"
       # A check of a restore has left what is there as it is.
       when: inventory_hostname == plan.primary and not (ansible_check_mode and plan.restore is not none)
@@ -41,11 +41,11 @@
     - name: Set how pods reach DNS and the API
       ansible.builtin.import_tasks: tasks/dns_and_api/apply.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'build') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster | default({}, true), 'build') }}"
       when: inventory_hostname == plan.primary and dns_and_api | length > 0 and not (ansible_check_mode and (plan.initialise or plan.restore is not none))
 
 - name: Configure the first control plane
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('new_primary') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('new_primary') }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

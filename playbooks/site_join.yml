@@ -5,14 +5,14 @@
 #   tasks/join/control_plane.yml   role control_plane_join on control_planes, one at a time; behind a load balancer, also the role endpoint
 #   tasks/join/worker.yml          role worker_join on workers, all at once
 - name: Check that every host can continue
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Prepare for nodes to join
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('joining') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -48,7 +48,7 @@
 
 - name: Join nodes that are not in the cluster
   # With the primary: Ansible would end the run before the credentials are revoked if all hosts of a play became unreachable.
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining', 'registering', 'primary') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('joining', 'registering', 'primary') }}"
   gather_facts: false
   # Each at its own speed: a worker has joined in seconds.
   strategy: ansible.builtin.free
@@ -79,7 +79,7 @@
 
 # The role has `throttle: 1`. Not in the play above, since a host that waits for its turn keeps all others of strategy free waiting.
 - name: Join the remaining control planes, one at a time
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining_control_planes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('joining_control_planes') }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -97,7 +97,7 @@
             trouble: "{{ ansible_failed_result.msg }}"
 
 - name: Complete the joins
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('finish') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

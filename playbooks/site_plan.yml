@@ -1,7 +1,7 @@
 ---
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
 # Gathers facts, checks the inventory and computes `plan`, from which the later steps give the roles their variables. No host is changed.
-# Those steps take their hosts from the plan too, by the filters hosts_in_scope and planned_hosts: a host that matches the inventory is left out.
+# Those steps take their hosts from the plan too, by the filters _hosts_in_scope and _planned_hosts: a host that matches the inventory is left out.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
 
@@ -11,7 +11,7 @@
     preserved_before: site
 
 - name: Compare the hosts with the plan
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

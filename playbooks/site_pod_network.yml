@@ -7,7 +7,7 @@
 #   chart.yml       the Helm chart of Cilium or Flannel
 #   none.yml        nothing
 - name: Install the pod network
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('primary') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('primary') }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

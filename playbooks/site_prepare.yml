@@ -6,7 +6,7 @@
 #   tasks/site/prepare.yml   roles node, containerd
 #   tasks/site/install.yml   roles kubernetes, kubeadm_patches, control_plane_files, etcd_snapshots, snapshot_uploads, renewal_timer
 - name: Configure and test network access
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('network') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('network') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -39,7 +39,7 @@
       when: "'balancer' in ways"
 
 - name: Prepare the nodes
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('nodes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -51,7 +51,7 @@
 
 # Otherwise each repetition of a run that failed would break one more node.
 - name: Check containerd on members that need no restart
-  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).others }}"
+  hosts: "{{ (hostvars | default({}) | quorum.kubeadm._containerd_restarts).others }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -59,7 +59,7 @@
       ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Restart containerd on members, one node at a time
-  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).pending }}"
+  hosts: "{{ (hostvars | default({}) | quorum.kubeadm._containerd_restarts).pending }}"
   gather_facts: false
   serial: 1
   any_errors_fatal: true
@@ -73,7 +73,7 @@
       when: not ansible_check_mode
 
 - name: Install Kubernetes on the nodes
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._hosts_in_scope('nodes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

@@ -11,7 +11,7 @@
   vars:
     plan: "{{ planned.plan }}"
     # Not the leader of etcd, where another one serves.
-    source: "{{ plan.order.control_planes | quorum.kubeadm.serving(hostvars) | first }}"
+    source: "{{ plan.order.control_planes | quorum.kubeadm._serving(hostvars) | first }}"
   tasks:
     - name: Take a snapshot and archive it
       delegate_to: "{{ source }}"

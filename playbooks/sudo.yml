@@ -2,7 +2,7 @@
 # A building block of look.yml and support_archive.yml, to be imported and not run by itself.
 # A play of its own, because add_host puts hosts outside --limit among those of the play that it runs in. It shares the plan's name, and so its phase.
 - name: Gather facts and plan
-  hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
+  hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   tasks:
     # A variable of each host, since `become` on a play would also apply to what a hook delegates to the controller.
@@ -10,5 +10,5 @@
       ansible.builtin.add_host:
         name: "{{ item }}"
         ansible_become: true
-      loop: "{{ query('quorum.kubeadm.sudo_hosts') }}"
+      loop: "{{ query('quorum.kubeadm._sudo_hosts') }}"
       changed_when: false

@@ -4,14 +4,14 @@
   ansible.builtin.import_playbook: sudo.yml
 
 - name: Write a support archive
-  hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
+  hosts: "{{ lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   vars:
     procedure: support_archive
     __hosts_read_only: true
     __support_servers: "{{ groups.control_planes | select('in', ansible_play_hosts_all) }}"
     # An API server that is not ready may still answer.
-    __support_asked: "{{ (__support_servers | quorum.kubeadm.serving(hostvars))[:1] or __support_servers }}"
+    __support_asked: "{{ (__support_servers | quorum.kubeadm._serving(hostvars))[:1] or __support_servers }}"
   tasks:
     # Whatever fails here goes into the archive.
     - name: Gather facts and plan # noqa: ignore-errors

@@ -8,7 +8,7 @@
     __hosts_read_only: true
 
 - name: Verify the cluster
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   vars:
     __hosts_read_only: true

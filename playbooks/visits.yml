@@ -18,7 +18,7 @@
   tasks: &visits
     - name: End the play after a failure or a stop
       ansible.builtin.meta: end_play
-      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length > 0
+      when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length > 0
 
     - name: Work on the node
       ansible.builtin.include_tasks: tasks/maintenance/{{ (ansible_play_batch | length > 1) | ternary('waves.yml', __wave_tasks) }}
@@ -30,12 +30,12 @@
       when:
         - plan.drains and walk.visits.workers | length > 0 and plan.backends | length == 1
         - inventory_hostname in plan.nodes
-        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
 - name: Work on the workers, in waves
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
-  serial: "{{ hostvars | default({}) | quorum.kubeadm.wave_group_sizes }}"
+  serial: "{{ hostvars | default({}) | quorum.kubeadm._wave_group_sizes }}"
   ignore_unreachable: true
   vars: *visit
   tasks: *visits

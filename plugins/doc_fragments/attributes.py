@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The meaning alone, and a variant for each kind of module: it only reads, changes something, or acts anew."""
+    """The meaning alone, and a variant for each kind of module: it only reads, or changes something."""
 
     DOCUMENTATION = r"""
 options: {}
@@ -46,18 +46,4 @@ attributes:
   idempotent:
     description: Changes nothing when it is run again with the same arguments.
     support: full
-"""
-
-    ANEW = r"""
-options: {}
-attributes:
-  check_mode:
-    description: Is skipped in check mode.
-    support: none
-  diff_mode:
-    description: There is nothing that would differ.
-    support: none
-  idempotent:
-    description: Repeats its work each time it is run.
-    support: none
 """

@@ -25,7 +25,7 @@ options:
     type: dict
     suboptions:
       state:
-        description: V(absent) also puts back the finalizers that C(kubeadm_restore) has removed from Nodes.
+        description: V(absent) also puts back the finalizers that C(_kubeadm_restore) has removed from Nodes.
         type: str
         choices: [present, absent]
         default: present

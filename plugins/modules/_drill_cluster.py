@@ -52,7 +52,7 @@ options:
         type: dict
         default: {}
       view:
-        description: The C(scene.pods) that C(drill_scene) returned.
+        description: The C(scene.pods) that C(_drill_round:scene) returned.
         type: dict
       baseline:
         description: The C(baseline) to compare with.

@@ -17,12 +17,35 @@ description:
     records. It stops by itself after O(seconds).
   - A probe from an interrupted drill is stopped first, unless O(continued) is set.
   - Runs in the systemd scope C(quorum-drill-NAME.scope). The token is passed on standard input and is never written to disk.
-extends_documentation_fragment:
-  - quorum.kubeadm.drill.client
 options:
   state:
     description: Whether the client runs. V(checked) leaves it as it is, waits up to two minutes for the endpoint to serve again, and returns C(harm).
+    type: str
     choices: [present, absent, checked]
+    default: present
+  address:
+    description: The endpoint's address, or a name that resolves to it.
+    type: str
+  port:
+    description: The endpoint's port.
+    type: int
+  server_name:
+    description: The endpoint's name, against which certificates are verified.
+    type: str
+  ca_certificate:
+    description: The cluster's CA certificate, in PEM format.
+    type: str
+  token:
+    description: A token that may manage ConfigMaps in O(namespace), such as the one from C(_drill_access).
+    type: str
+  namespace:
+    description: The namespace for the client's ConfigMaps.
+    type: str
+    default: quorum-drill
+  labels:
+    description: Further labels for the client's ConfigMaps.
+    type: dict
+    default: {}
   name:
     description: Its name on this host.
     type: str

@@ -22,7 +22,7 @@ options:
     choices: [offered, written]
     required: true
   layout:
-    description: The providers of each resource without their secrets, from C(cluster_plan).
+    description: The providers of each resource without their secrets, from C(_plan:make).
     type: dict
     default: {}
   offers:

@@ -12,7 +12,7 @@ short_description: Internal. Read or write a part of a large file
 author: Quorum contributors (@quorum)
 description: >-
   M(ansible.builtin.slurp) and M(ansible.builtin.fetch) hold a whole file in memory when they run as another user, and store it unencrypted on the controller.
-  C(snapshot_archive) and C(kubeadm_restore) therefore use this module to transfer an etcd snapshot in parts.
+  C(_export:snapshot) and C(_kubeadm_restore) therefore use this module to transfer an etcd snapshot in parts.
 options:
   path:
     description: The file. One that is written has mode 0600, in a directory that root alone reads.

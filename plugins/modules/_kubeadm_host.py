@@ -36,7 +36,7 @@ options:
         elements: str
         default: []
       restored:
-        description: Whether the member starts with the data that C(kubeadm_restore) has prepared on this host.
+        description: Whether the member starts with the data that C(_kubeadm_restore) has prepared on this host.
         type: bool
         default: false
       timeout:

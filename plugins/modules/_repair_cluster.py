@@ -39,7 +39,7 @@ options:
         elements: str
         default: []
       offer:
-        description: What C(repair_archive) has read of an archive's EncryptionConfiguration.
+        description: What C(_repair_round:archive) has read of an archive's EncryptionConfiguration.
         type: str
   repair_objects:
     description: Create kubeadm's deleted objects again.

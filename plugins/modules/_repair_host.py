@@ -177,7 +177,7 @@ options:
         elements: str
         default: []
       lease:
-        description: Whether to try the same with the Lease of C(procedure_lease), through this host's API server.
+        description: Whether to try the same with the Lease of C(_procedure_lease), through this host's API server.
         type: bool
         default: false
 """

@@ -46,7 +46,7 @@ options:
     elements: str
     default: []
   bundle_advice:
-    description: What C(bundle_packages) advises for C(packages), for the message.
+    description: What C(_host_packages) advises for C(packages), for the message.
     type: str
     default: ""
   http:

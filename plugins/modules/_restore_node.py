@@ -21,7 +21,7 @@ options:
         type: str
         default: 'unix:///run/containerd/containerd.sock'
       etcd_directories:
-        description: The C(data) and C(wal) directories of the new etcd member, as C(kubeadm_restore) returns them. Data in them are moved too.
+        description: The C(data) and C(wal) directories of the new etcd member, as C(_kubeadm_restore) returns them. Data in them are moved too.
         type: dict
       pod_subnets:
         description: The pod CIDRs. Routes to them, and virtual interfaces with an address in them, are deleted.

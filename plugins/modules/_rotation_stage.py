@@ -34,14 +34,14 @@ options:
     type: bool
     default: false
   record:
-    description: That of C(rotation_keys).
+    description: That of C(_authority_keys).
     type: dict
   pairs:
-    description: Those of C(rotation_keys) with which this host signs.
+    description: Those of C(_authority_keys) with which this host signs.
     type: dict
     default: {}
   kubelet_client:
-    description: On a worker, that of C(rotation_keys).
+    description: On a worker, that of C(_authority_keys).
     type: str
     default: ""
 """

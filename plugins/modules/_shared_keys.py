@@ -5,7 +5,7 @@
 """Read what all control planes of a cluster share beside etcd's data.
 
 Also returns `ca-chain.crt` and `retired-cas.crt`. During a rotation, each file is reduced to the authority that signs.
-The result is secret. `snapshot_archive` runs this module and hides its output.
+The result is secret. `_export:snapshot` runs this module and hides its output.
 """
 
 from __future__ import annotations

@@ -17,7 +17,6 @@ description:
   - Requires C(become), to read the certificate.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
-  - quorum.kubeadm.internal
 options:
   layout:
     description: The new providers of each resource, without their secrets, as M(quorum.kubeadm.node_info) returns them. Empty for no encryption.

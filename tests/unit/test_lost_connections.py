@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.lookup.lost_connections import WATCHED
+from ansible_collections.quorum.kubeadm.plugins.lookup._lost_connections import WATCHED
 
 from builders.lost_connections import END, Run, inventory, run
 from builders.task_files import FILES, ROOT, arguments, included, read, tasks
@@ -123,7 +123,7 @@ def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: P
     assert done.code == 0 and done.calls["3"] == [*ENTER[1:4], *ENTER[1:4], "etcd_leader", "maintenance_gate"], done.output
 
 
-GUARD = re.compile(r"not query\('quorum\.kubeadm\.lost_connections'(?:, '(.*)')?\)")
+GUARD = re.compile(r"not query\('quorum\.kubeadm\._lost_connections'(?:, '(.*)')?\)")
 GUARDED = [(path, task) for path in FILES for task in tasks(read(path)) if "block" in task and GUARD.fullmatch(str(task.get("when")))]
 ON_THE_CONTROLLER = ("assert", "debug", "fail", "set_fact")
 

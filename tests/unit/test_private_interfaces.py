@@ -121,7 +121,7 @@ def test_transfers_diff_mode_templates_and_the_count_of_tasks(tmp_path, monkeypa
     (tmp_path / "program").write_text("code")
     (tmp_path / "SHA256SUMS").write_text(f"{hashlib.sha256(b'code').hexdigest()}  program\n")
     (tmp_path / "python").symlink_to(sys.executable)
-    file = {"src": "program", "dest": "{{ lookup('quorum.kubeadm.role_template', 'name.j2') }}"}
+    file = {"src": "program", "dest": "{{ lookup('quorum.kubeadm._role_template', 'name.j2') }}"}
     tasks = [{"quorum.kubeadm.bundle_files": {"path": str(tmp_path), "files": [file]}}, {"in_diff_mode": {}}]
     status, output = run(tmp_path, "own.yml", tasks, "--diff", ansible_connection="local", ansible_python_interpreter="./python")
     assert status == 0 and (tmp_path / "copy").read_text() == "code", output

@@ -2,7 +2,7 @@
 - name: Point the Service kubernetes at the new endpoint
   ansible.builtin.import_tasks: ../dns_and_api/apply.yml
   vars:
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'move_api') }}"
+    dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'move_api') }}"
   when: dns_and_api | length > 0
 
 - name: Update kube-proxy and cluster-info

@@ -5,7 +5,7 @@
     old_endpoint:
       state: disconnected
       peers: "{{ change.hosts[plan.primary].old_peers }}"
-  when: plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'move_api') | length > 0
+  when: plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'move_api') | length > 0
 
 - name: Stop the daemons of the old endpoint
   quorum.kubeadm._endpoint_change:

@@ -1,7 +1,7 @@
 ---
 # One stage that is not a visit: runs the task file `stage` on the hosts that the plan lists for it, unless something has failed before.
 - name: "{{ title | default('Run a stage') }}"
-  hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -16,14 +16,14 @@
       block:
         - name: Run the tasks of the stage
           ansible.builtin.include_tasks: "{{ stage }}.yml"
-          when: works and inventory_hostname in change.stages[stage] and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+          when: works and inventory_hostname in change.stages[stage] and walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
       rescue:
         # The host stays in the run, so that the last play marks the Lease and reports the failure.
         - name: Record the failure
           ansible.builtin.set_fact:
             visit_failed: >-
               {{ ansible_failed_task.name }}{{ (inventory_hostname in walk.visits.nodes) | ternary('', ' on ' ~ inventory_hostname) }}:
-              {{ ansible_failed_result | quorum.kubeadm.why_failed }}
+              {{ ansible_failed_result | quorum.kubeadm._why_failed }}
           delegate_to: "{{ (inventory_hostname in walk.visits.nodes) | ternary(inventory_hostname, walk.visits.nodes[0]) }}"
           delegate_facts: true
 

@@ -9,7 +9,7 @@
     bundle: "{{ plan.charts.bundle }}"
     registries: "{{ cluster_registry_mirrors | default([], true) | map(attribute='registry') | list }}"
     helm_version: "{{ plan.inputs.helm_version }}"
-    helm_url: "{{ plan.inputs.helm_url | quorum.kubeadm.with_login(cluster_helm_url | default('')) }}"
+    helm_url: "{{ plan.inputs.helm_url | quorum.kubeadm._with_login(cluster_helm_url | default('')) }}"
     discard_edits: "{{ plan.words.discard_settings | default(false, true) | bool }}"
     proxy:
       http_proxy: "{{ cluster_http_proxy | default('', true) }}"

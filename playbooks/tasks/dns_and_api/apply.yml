@@ -1,5 +1,5 @@
 ---
-# `dns_and_api` is the result of the filter dns_and_api_work.
+# `dns_and_api` is the result of the filter _dns_and_api_work.
 - name: Set how pods reach DNS and the API
   quorum.kubeadm._dns_and_api:
     dns: "{{ dns_and_api.dns | default(omit) }}"

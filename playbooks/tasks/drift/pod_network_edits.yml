@@ -3,8 +3,8 @@
 - name: Compare the pod network with its manifest
   vars:
     __is_calico: "{{ plan.inputs.pod_network == 'calico' }}"
-    __manifests: "{{ plan.inputs.pod_network_manifests | quorum.kubeadm.with_login(cluster_pod_network_manifests | default('')) }}"
-    __calico_source: "{{ plan.calico_manifest | quorum.kubeadm.with_login(cluster_calico_manifest | default('')) or plan.calico_upstream }}"
+    __manifests: "{{ plan.inputs.pod_network_manifests | quorum.kubeadm._with_login(cluster_pod_network_manifests | default('')) }}"
+    __calico_source: "{{ plan.calico_manifest | quorum.kubeadm._with_login(cluster_calico_manifest | default('')) or plan.calico_upstream }}"
     __calico_objects: >-
       {{ lookup('quorum.kubeadm.manifest_documents', __calico_source, dispensable=plan.calico_installed)
          | rejectattr('kind', 'in', __skipped_kinds | default([])) | list

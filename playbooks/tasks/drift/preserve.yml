@@ -1,7 +1,7 @@
 ---
 # Between the look and the first change of `site` and `upgrade`, which `preserved_before` names: refuses a run that would lose settings of the nodes.
 - name: Compare kubeadm's files with its ConfigMaps
-  hosts: "{{ [] if everybody is defined and everybody | length == 0 else hostvars | default({}) | quorum.kubeadm.planned_hosts('compared') }}"
+  hosts: "{{ [] if everybody is defined and everybody | length == 0 else hostvars | default({}) | quorum.kubeadm._planned_hosts('compared') }}"
   gather_facts: false
   # The next play names a host that has no result.
   ignore_unreachable: true
@@ -21,7 +21,7 @@
       register: stored_files
 
 - name: Check that no setting is lost
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -51,7 +51,7 @@
         layout: "{{ __encryption.layout | default(omit) }}"
         file: "{{ __encryption.file | default(omit) }}"
       vars:
-        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(stored_files.files) }}"
+        __encryption: "{{ found.node.encryption | quorum.kubeadm._changed_encryption(stored_files.files) }}"
       # With discard_settings, kubeadm drops a flag that was set by hand, unless the upgrade first writes it into kubeadm-config.
       when:
         - preserved_before == 'upgrade' and stored_files.files is defined and __encryption | length > 0

@@ -6,7 +6,7 @@
   vars:
     kubeadm_init_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     kubeadm_init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"
-    kubeadm_init_authorities: "{{ query('quorum.kubeadm.own_authorities') }}"
+    kubeadm_init_authorities: "{{ query('quorum.kubeadm._own_authorities') }}"
     kubeadm_init_reset: "{{ plan.nodes[inventory_hostname].reset }}"
   when:
     - plan.initialise and plan.ca_certificate | length == 0 and plan.reporters | length > 0

@@ -8,7 +8,7 @@
   vars:
     kubeadm_init_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     kubeadm_init_configuration: "{{ node.init_configuration }}"
-    kubeadm_init_authorities: "{{ query('quorum.kubeadm.own_authorities') }}"
+    kubeadm_init_authorities: "{{ query('quorum.kubeadm._own_authorities') }}"
     kubeadm_init_reset: "{{ node.reset }}"
   when: plan.initialise and plan.restore is none and inventory_hostname == plan.primary and kubeadm_init_authority is not defined
 

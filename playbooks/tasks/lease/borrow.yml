@@ -20,5 +20,5 @@
     until_exit: "{{ __lease_until_exit | default(false) }}"
   when: living.cluster.reachable | default(false) and not ansible_check_mode
   # In a restore, the primary may be a new machine.
-  delegate_to: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars, elsewhere=elsewhere.results) | first | default(plan.primary) }}"
+  delegate_to: "{{ ansible_play_hosts | quorum.kubeadm._serving(hostvars, elsewhere=elsewhere.results) | first | default(plan.primary) }}"
   run_once: true

@@ -6,4 +6,4 @@
     wave_moment: after
   when:
     - planned.rules is defined and inventory_hostname == wave_hosts | first
-    - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+    - walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0

@@ -15,17 +15,17 @@
       ansible.builtin.set_fact:
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
-          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
+          {{ ansible_failed_result | default({}) | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false)) }}
 
 - name: Apply the rules at the start
   ansible.builtin.include_tasks: wave_check.yml
   vars:
     wave_moment: locked
-  when: inventory_hostname == ansible_play_hosts | first and planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) | length == 0
+  when: inventory_hostname == ansible_play_hosts | first and planned.rules.pending | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
 - name: End the run after a failure
   ansible.builtin.import_tasks: not_started.yml
   run_once: true
   vars:
-    __first_failures: "{{ planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) }}"
+    __first_failures: "{{ planned.rules.pending | quorum.kubeadm._failed_visits(hostvars) }}"
   when: __first_failures | length > 0 and not hostvars.localhost.__progress.is_clean

@@ -36,7 +36,7 @@
 
 - name: End the play after a failure or a stop
   ansible.builtin.meta: end_play
-  when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length > 0
+  when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length > 0
 
 - name: End the play for the hosts of the wave
   ansible.builtin.meta: end_host

@@ -7,11 +7,11 @@
     QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
   block:
     - name: Prepare the node while it is in service
-      when: not query('quorum.kubeadm.lost_connections')
+      when: not query('quorum.kubeadm._lost_connections')
       block:
         - name: Run the procedure's preparation
           ansible.builtin.include_tasks: "{{ work }}"
-          when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+          when: walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: none_lost.yml
@@ -24,4 +24,4 @@
     # The host has to stay in the run until the last play has said what is left; no node is visited then.
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm._why_failed }}"

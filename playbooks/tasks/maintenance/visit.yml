@@ -1,7 +1,7 @@
 ---
 # One node: taken out of service, worked on, and put back, unless it leaves the cluster. `work` is the task file of what a procedure does, `plan` the plan.
 # A play that includes this ignores hosts that become unreachable: only so the last play is reached, which says what is left and lets go of the Lease.
-# So each task of `work` that connects to a host registers its result as `__visit_<name>`: see the lookup lost_connections.
+# So each task of `work` that connects to a host registers its result as `__visit_<name>`: see the lookup _lost_connections.
 - name: Work on the node
   vars:
     visit: "{{ plan.visits[inventory_hostname] }}"
@@ -37,7 +37,7 @@
         visit_stage: "{{ visit.enters | ternary('enter', 'work') }}"
 
     - name: Take the node out of service and work on it
-      when: not query('quorum.kubeadm.lost_connections')
+      when: not query('quorum.kubeadm._lost_connections')
       block:
         - name: Record the step in the Lease
           quorum.kubeadm._procedure_lease:
@@ -103,7 +103,7 @@
       ansible.builtin.set_fact:
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
-          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false))
+          {{ ansible_failed_result | default({}) | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false))
           }}{{ ' (hook ' ~ visit_hook ~ ')' if visit_hook | default('') else '' }}
 
     # Otherwise the next run would begin by changing another node.
@@ -140,14 +140,14 @@
               ansible.builtin.set_fact:
                 visit_failed: >-
                   {{ visit_failed }}; and the hook after the return failed:
-                  {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
+                  {{ ansible_failed_result | default({}) | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false)) }}
       rescue:
         # The host has to stay in the run until the last play has said what is left.
         - name: Record that the node is still out of service
           ansible.builtin.set_fact:
             visit_failed: >-
               {{ visit_failed }}; and the node is not back in service:
-              {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
+              {{ ansible_failed_result | default({}) | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false)) }}
 
     # After an include that failed to load, the host counts as failed despite the rescue, and Ansible ends the run with status 0 if that is the whole batch.
     # In a larger batch this would revive hosts that have lost their connection; next_wave.yml ends the play there.

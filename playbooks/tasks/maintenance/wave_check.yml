@@ -25,7 +25,8 @@
     - name: Record the failure
       ansible.builtin.set_fact:
         __progress:
-          halted: "{{ ansible_failed_result.reason | default(ansible_failed_result | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false))) }}"
+          halted: >-
+            {{ ansible_failed_result.reason | default(ansible_failed_result | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false))) }}
           is_clean: false
       delegate_to: localhost
       vars: *directory  # noqa: var-naming[read-only]

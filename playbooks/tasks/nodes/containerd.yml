@@ -12,9 +12,9 @@
     containerd_keep: "{{ node.keeps_containerd }}"
     containerd_defer_restart: "{{ defer_restart | default(false) }}"
     containerd_config: "{{ node.inputs.containerd_config }}"
-    containerd_repository_url: "{{ plan.inputs.containerd_repository_url | quorum.kubeadm.with_login(cluster_containerd_repository_url | default('')) }}"
+    containerd_repository_url: "{{ plan.inputs.containerd_repository_url | quorum.kubeadm._with_login(cluster_containerd_repository_url | default('')) }}"
     containerd_repository_key_url: >-
-      {{ plan.inputs.containerd_repository_key_url | quorum.kubeadm.with_login(cluster_containerd_repository_key_url | default('')) }}
+      {{ plan.inputs.containerd_repository_key_url | quorum.kubeadm._with_login(cluster_containerd_repository_key_url | default('')) }}
     containerd_bundle_path: "{{ node.bundle_path }}"
     containerd_repository_direct: "{{ plan.inputs.containerd_repository_url in plan.http_proxy.direct }}"
     # Past the plan, which holds no secret.

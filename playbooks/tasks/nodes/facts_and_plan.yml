@@ -34,20 +34,20 @@
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
         timeout: 240
         drain_facts: "{{ found.drains }}"
-        drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm.node_names(hostvars, elsewhere.results) if found.drains else [] }}"
+        drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm._node_names(hostvars, elsewhere.results) if found.drains else [] }}"
         obstacles_only: true
         pod_demands: "{{ found.demands | default(false) }}"
         cloud: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('found.cloud', 'defined') | list | length > 0 }}"
         port_claims: >-
           {{ {'ports': found.claimed_ports,
-              'nodes': groups.proxies | default(groups.control_planes, true) | quorum.kubeadm.node_names(hostvars, elsewhere.results)}
+              'nodes': groups.proxies | default(groups.control_planes, true) | quorum.kubeadm._node_names(hostvars, elsewhere.results)}
              if found.claimed_ports is defined else omit }}
         feature_use: "{{ found.node.upgrade | default(none) is not none }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true
       when: serving | length > 0
       vars:
-        serving: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars, elsewhere=elsewhere.results) }}"
+        serving: "{{ ansible_play_hosts | quorum.kubeadm._serving(hostvars, elsewhere=elsewhere.results) }}"
       register: living
 
     - name: Plan the run

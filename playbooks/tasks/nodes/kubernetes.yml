@@ -8,8 +8,8 @@
   vars:
     kubernetes_version: "{{ node.version }}"
     kubernetes_source: "{{ plan.inputs.install_source }}"
-    kubernetes_repository_url: "{{ plan.inputs.repository_url | quorum.kubeadm.with_login(cluster_repository_url | default('')) }}"
-    kubernetes_repository_key_url: "{{ plan.inputs.repository_key_url | quorum.kubeadm.with_login(cluster_repository_key_url | default('')) }}"
+    kubernetes_repository_url: "{{ plan.inputs.repository_url | quorum.kubeadm._with_login(cluster_repository_url | default('')) }}"
+    kubernetes_repository_key_url: "{{ plan.inputs.repository_key_url | quorum.kubeadm._with_login(cluster_repository_key_url | default('')) }}"
     kubernetes_repository_direct: "{{ plan.inputs.repository_url in plan.http_proxy.direct }}"
     kubernetes_bundle_path: "{{ node.bundle_path }}"
     kubernetes_image_repository: "{{ plan.inputs.image_repository }}"

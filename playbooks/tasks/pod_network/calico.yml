@@ -5,7 +5,7 @@
     name: quorum.kubeadm.calico
   vars:
     calico_version: "{{ plan.calico_version }}"
-    calico_manifest: "{{ plan.calico_manifest | quorum.kubeadm.with_login(cluster_calico_manifest | default('')) }}"
+    calico_manifest: "{{ plan.calico_manifest | quorum.kubeadm._with_login(cluster_calico_manifest | default('')) }}"
     calico_installed: "{{ plan.calico_installed }}"
     calico_pod_subnets: "{{ plan.inputs.pod_subnets }}"
     calico_encapsulation: "{{ plan.inputs.calico_encapsulation }}"
@@ -21,7 +21,7 @@
     ping_budgets: "{{ __pings.ping_budgets }}"
     timeout: "{{ plan.inputs.pod_network_timeout }}"
   vars:
-    __pings: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'build_calico') }}"
+    __pings: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster | default({}, true), 'build_calico') }}"
   when: __pings.ping_budgets is defined and not ansible_check_mode
   register: __site_calico_pings
 

@@ -1,7 +1,7 @@
 ---
 # One step of a reconfiguration, after a look. `everybody` are the hosts of a second step, and `round` is what sets its groups apart: see begin.yml.
 - name: Compare the cluster with the inventory
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -49,13 +49,13 @@
         __own_files: "{{ cluster_files | default([], true) }}"
         __sources: "{{ __own_files | selectattr('source', 'defined') | map(attribute='source') | list }}"
         __texts: "{{ query('ansible.builtin.file', *__sources) }}"
-        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, __own_files, __sources | zip(__texts)) }}"
+        __encryption: "{{ found.node.encryption | quorum.kubeadm._changed_encryption(kubeadm_files.files, __own_files, __sources | zip(__texts)) }}"
       when: kubeadm_files.files is defined and found.node.state == 'control_plane' and __encryption | length > 0
 
     - name: Check that pods will still reach DNS and the API
       ansible.builtin.import_tasks: ../dns_and_api/check.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'switch') }}"
       when: changes.todo | length > 0
 
 - name: Start the procedure
@@ -72,7 +72,7 @@
   vars:
     plan: "{{ planned.plan }}"
     dns_and_api: >-
-      {{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch')
+      {{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'switch')
          | dict2items | rejectattr('key', 'in', ['dns', 'ping_budgets', 'evictions']) | items2dict }}
   tasks:
     - name: Add the endpoint before the API servers leave
@@ -103,7 +103,7 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') }}"
+    dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'switch') }}"
   tasks:
     - name: Update the objects, unless a visit has failed
       ansible.builtin.include_tasks: ../maintenance/preparation.yml
@@ -117,7 +117,7 @@
     procedure: reconfigure
 
 - name: Check for deferred changes
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Queue the hosts for the deferred changes

@@ -113,7 +113,7 @@
     addresses: "{{ dns_and_api.addresses }}"
     port: "{{ dns_and_api.port }}"
   vars:
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') }}"
+    dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster, 'switch') }}"
   when: plan.inputs.pods_use_endpoint and inventory_hostname in walk.visits.control_planes[-1:]
   register: __visit_api_service
 

@@ -34,7 +34,7 @@
       work: "{{ step[inventory_hostname] }}"
       offers: "{{ (__repair_files_offered.results | default([]) + [__repair_archived]) | selectattr('offer', 'defined') | map(attribute='offer') | list }}"
       documents: >-
-        {{ (node.files + plan.encryption.described | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true))) | to_json | b64encode
+        {{ (node.files + plan.encryption.described | quorum.kubeadm._encryption_files(cluster_encryption_keys | default([], true))) | to_json | b64encode
         if step[inventory_hostname].described else omit }}
       cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
       init_configuration: "{{ node.init_configuration }}"

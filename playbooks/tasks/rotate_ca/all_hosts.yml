@@ -1,7 +1,7 @@
 ---
 # Work between the visits: runs the task file `part` on all hosts, unless something has failed before.
 - name: "{{ title | default('Work on all hosts') }}"
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -9,7 +9,7 @@
   tasks:
     - name: End the play if there is no work, or after a failure
       ansible.builtin.meta: end_play
-      when: ansible_check_mode or walk.visits.nodes | length == 0 or walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length > 0
+      when: ansible_check_mode or walk.visits.nodes | length == 0 or walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length > 0
 
     - name: Work on all hosts
       # No host goes on while another has failed. A lost connection ends the run, and the next one takes its Lease over.
@@ -24,7 +24,7 @@
         # The last play marks the Lease and reports it.
         - name: Record the failure
           ansible.builtin.set_fact:
-            visit_failed: "{{ ansible_failed_task.name }} on {{ inventory_hostname }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+            visit_failed: "{{ ansible_failed_task.name }} on {{ inventory_hostname }}: {{ ansible_failed_result | quorum.kubeadm._why_failed }}"
           delegate_to: "{{ walk.visits.nodes[0] }}"
           delegate_facts: true
           when: ansible_failed_result is defined

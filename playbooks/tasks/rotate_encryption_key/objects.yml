@@ -11,14 +11,14 @@
     - name: Check in etcd that no object needs the old key
       quorum.kubeadm.stored_encryption:
         layout: "{{ plan.encryption.described }}"
-      when: not query('quorum.kubeadm.lost_connections') and not ansible_check_mode
+      when: not query('quorum.kubeadm._lost_connections') and not ansible_check_mode
       register: __visit_stored
 
     - name: Note the moment from which etcd gets no old value
       quorum.kubeadm._etcd_old_values:
         state: noted
       delegate_to: "{{ plan.encryption.members | first | default(inventory_hostname) }}"
-      when: not query('quorum.kubeadm.lost_connections') and plan.encryption.members | length > 0
+      when: not query('quorum.kubeadm._lost_connections') and plan.encryption.members | length > 0
       register: __visit_noted
 
     - name: Fail after a lost connection
@@ -26,4 +26,4 @@
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm._why_failed }}"

@@ -3,7 +3,7 @@
 - name: Update the API server's encryption keys
   block:
     - name: Write and load the keys
-      when: not query('quorum.kubeadm.lost_connections')
+      when: not query('quorum.kubeadm._lost_connections')
       block:
         # Fails where another run has taken the Lease.
         - name: Record the step in the Lease
@@ -39,4 +39,4 @@
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm._why_failed }}"

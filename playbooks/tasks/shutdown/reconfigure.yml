@@ -1,7 +1,7 @@
 ---
 # Nothing restarts for this, so it needs no visit.
 - name: Configure the orderly shutdown
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._planned_hosts('ways') }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

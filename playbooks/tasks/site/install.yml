@@ -17,7 +17,7 @@
 # On a member, reconfigure does that, in step with the controller managers.
 - name: Shorten the kubelet's timeouts for the node loss budget
   quorum.kubeadm.config_files:
-    files: "{{ plan.inputs.node_loss_budget | quorum.kubeadm.heartbeat_files }}"
+    files: "{{ plan.inputs.node_loss_budget | quorum.kubeadm._heartbeat_files }}"
     restart_units: [kubelet.service]
   when:
     - plan.inputs.node_loss_budget is not none and node.step != 'none' and inventory_hostname in plan.nodes

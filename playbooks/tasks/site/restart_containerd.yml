@@ -45,5 +45,5 @@
     - name: Stop after the failure
       ansible.builtin.fail:
         msg: |-
-          {{ ansible_failed_result | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
+          {{ ansible_failed_result | quorum.kubeadm._why_failed(ansible_failed_task.no_log | default(false)) }}
           {{ inventory_hostname }} has containerd's old configuration back, and no further node was changed. Correct the inventory, and run again.

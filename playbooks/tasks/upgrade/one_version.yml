@@ -30,7 +30,7 @@
 - name: Prepare the workers
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
-  serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
+  serial: "{{ hostvars | default({}) | quorum.kubeadm._visited_at_once }}"
   ignore_unreachable: true
   vars: *prepared
   tasks: *preparation
@@ -58,7 +58,7 @@
         visit_keeps_probes: true
       when:
         - plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
-        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - walk.visits.nodes | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
     - name: Apply the rules after the member
       ansible.builtin.import_tasks: ../maintenance/after_wave.yml
@@ -78,7 +78,7 @@
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined and 'trial' not in plan) | ternary(node.version, '') }}"
 
 - name: Unpin superseded images
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   ignore_unreachable: true
   vars: *prepared
@@ -86,14 +86,14 @@
     - name: Give every node the new CoreDNS
       ansible.builtin.include_tasks: node_dns.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'update_dns') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm._dns_and_api_work(living.cluster | default({}, true), 'update_dns') }}"
       when: inventory_hostname == (walk.visits.nodes + ansible_play_hosts) | first and dns_and_api | length > 0
 
     - name: Unpin the images that nothing uses
       ansible.builtin.include_tasks: unpin.yml
       when:
         - plan.inputs.install_source == 'bundle' and plan.todo | length > 0 and 'trial' not in plan and not ansible_check_mode
-        - walk.visits.nodes | default([]) | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - walk.visits.nodes | default([]) | quorum.kubeadm._failed_visits(hostvars) | length == 0
 
 - name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: ../../kubeconfig.yml
@@ -104,7 +104,7 @@
     procedure: upgrade
 
 - name: Check for another version in the upgrade path
-  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Print the next steps

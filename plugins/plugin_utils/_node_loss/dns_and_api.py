@@ -196,7 +196,7 @@ def _leaves_old_nodes(plan: Values, cluster: Values, version: str) -> bool:
 
 
 def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
-    """The arguments of the module dns_and_api for a goal of the filter dns_and_api_work; empty if it need not run."""
+    """The arguments of the module dns_and_api for a goal of the filter _dns_and_api_work; empty if it need not run."""
     inputs, dns = plan["inputs"], dns_state(cluster)
     api, rollout = to_endpoint(inputs), {"dns": True, "wait": inputs["pod_network"] != "none" or bool(dns)}
     if goal == "update_dns":

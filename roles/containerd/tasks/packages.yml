@@ -21,7 +21,7 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Packages | Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__containerd_bundled', '__containerd_installed')
+    that: not query('quorum.kubeadm._lost_connections', '__containerd_bundled', '__containerd_installed')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while containerd was installed; run again."
     quiet: true
 

@@ -11,7 +11,7 @@
     username: "{{ __containerd_access.username or omit }}"
     password: "{{ __containerd_access.password or omit }}"
     mode: "{{ '0600' if __containerd_access.username else omit }}"
-    gpgkey: "{{ (__containerd_key_url | quorum.kubeadm.split_login).url }}"
+    gpgkey: "{{ (__containerd_key_url | quorum.kubeadm._split_login).url }}"
     gpgcheck: true
     proxy: "{{ containerd_repository_direct | ternary('', omit) }}"
     # An update of the system passes over it.

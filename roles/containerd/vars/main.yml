@@ -14,7 +14,7 @@ __containerd_config_version: "{{ [containerd_config.version | default(__containe
 # containerd 1 does not start with the configuration that the new one gets, and containerd 2 does with the old one.
 __containerd_outgrows_configuration: "{{ __containerd_present is match('1\\.') and __containerd_config_version | int == 3 }}"
 
-__containerd_template: "{{ lookup('quorum.kubeadm.role_template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
+__containerd_template: "{{ lookup('quorum.kubeadm._role_template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
 __containerd_files:
   - path: /etc/containerd/config.toml
     content: "{{ __containerd_template | quorum.kubeadm.containerd_config(containerd_config, __containerd_node.containerd.configuration | default({})) }}"
@@ -22,11 +22,11 @@ __containerd_files:
     hidden: (?i)(password|auth|token|secret|authorization)["']?\s*=.*
 __containerd_crictl:
   - path: /etc/crictl.yaml
-    content: "{{ lookup('quorum.kubeadm.role_template', 'crictl.yaml.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'crictl.yaml.j2') }}"
 
 __containerd_proxy:
   - path: /etc/containerd/proxy.env
-    secret_content: "{{ lookup('quorum.kubeadm.role_template', 'proxy.env.j2') }}"
+    secret_content: "{{ lookup('quorum.kubeadm._role_template', 'proxy.env.j2') }}"
     mode: "0600"
     hidden: (?<=://)[^/@\s]+(?=@)
   - path: /etc/systemd/system/containerd.service.d/quorum-kubeadm.conf
@@ -45,7 +45,7 @@ __containerd_configuration: >-
 
 __containerd_unit:
   - path: /etc/systemd/system/containerd.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'containerd.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'containerd.service.j2') }}"
 
 # The entry point prepare installs nothing.
 __containerd_downloads: false
@@ -61,7 +61,7 @@ __containerd_rpm_version: "{{ __containerd_preferred if __containerd_is_listed e
 # Every system of the EL family finds its packages under CentOS' name.
 __containerd_distribution: "{{ (__containerd_node.system.packages == 'deb') | ternary(__containerd_node.system.id, 'centos') }}"
 __containerd_url: "{{ containerd_repository_url }}/{{ __containerd_distribution }}"
-__containerd_access: "{{ __containerd_url | quorum.kubeadm.split_login }}"
+__containerd_access: "{{ __containerd_url | quorum.kubeadm._split_login }}"
 __containerd_key_url: "{{ containerd_repository_key_url | default(__containerd_url ~ '/gpg', true) }}"
 __containerd_present: "{{ __containerd_node.containerd.version | default('', true) }}"
 __containerd_programs:

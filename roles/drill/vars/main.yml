@@ -1,6 +1,6 @@
 ---
 __drill_rounds: >-
-  {{ drill_faults | quorum.kubeadm.drill_rounds(drill_repeats, drill_stacked_etcd, drill_prometheus | default('') | length > 0,
+  {{ drill_faults | quorum.kubeadm._drill_rounds(drill_repeats, drill_stacked_etcd, drill_prometheus | default('') | length > 0,
                                                 drill_nodes | default({}), drill_worker | default('')) }}
 __drill_control_planes: "{{ drill_nodes | dict2items | selectattr('value.control_plane') | map(attribute='key') }}"
 __drill_addresses: "{{ dict(drill_proxies.values() | map(attribute='address') | zip(drill_proxies.keys())) }}"

@@ -1,7 +1,7 @@
 ---
 - name: Schedule | Install the snapshot script and its systemd units
   quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', role_path ~ '/files/etcd_snapshots.py', __etcd_snapshots_programs) + __etcd_snapshots_files }}"
+    files: "{{ query('quorum.kubeadm._host_program', role_path ~ '/files/etcd_snapshots.py', __etcd_snapshots_programs) + __etcd_snapshots_files }}"
     restart_units: ["{{ __etcd_snapshots_timer }}"]
   register: __etcd_snapshots_written
 

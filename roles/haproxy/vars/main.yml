@@ -62,7 +62,7 @@ __haproxy_health_wait: 100
 
 __haproxy_files:
   - path: "{{ __haproxy_ca_file }}"
-    content: "{{ haproxy_ca_certificate | quorum.kubeadm.trust_anchors }}"
+    content: "{{ haproxy_ca_certificate | quorum.kubeadm._trust_anchors }}"
   - path: "{{ __haproxy_programs }}/proxy-reload"
     content: "{{ lookup('ansible.builtin.file', 'proxy-reload', rstrip=false) }}"
     mode: "0755"
@@ -71,11 +71,11 @@ __haproxy_files:
     content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'proxy_state.py', rstrip=false) }}"
     mode: "0755"
   - path: "/etc/systemd/system/{{ __haproxy_state_unit }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'proxy-state.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'proxy-state.service.j2') }}"
   - path: /etc/systemd/system/haproxy.service.d/quorum-kubeadm.conf
-    content: "{{ lookup('quorum.kubeadm.role_template', 'haproxy.service.conf.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'haproxy.service.conf.j2') }}"
   - path: /etc/haproxy/haproxy.cfg
-    secret_content: "{{ lookup('quorum.kubeadm.role_template', 'haproxy.cfg.j2') }}"
+    secret_content: "{{ lookup('quorum.kubeadm._role_template', 'haproxy.cfg.j2') }}"
     # HAProxy reads it as root, and nobody else needs the password in it.
     mode: "0600"
     hidden: (?<=insecure-password ).*

@@ -20,4 +20,4 @@ __health_reporter_files:
     content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'api_health.py', rstrip=false) }}"
     mode: "0755"
   - path: "/etc/systemd/system/{{ __health_reporter_unit }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'api-health.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'api-health.service.j2') }}"

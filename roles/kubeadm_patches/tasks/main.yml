@@ -23,6 +23,6 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', 'kubeadm_patches_(written|found|removed)')
+    that: not query('quorum.kubeadm._lost_connections', 'kubeadm_patches_(written|found|removed)')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while its patches were written; run again."
     quiet: true

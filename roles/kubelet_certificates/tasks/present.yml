@@ -10,7 +10,7 @@
 - name: Present | Install the approver and its systemd unit
   quorum.kubeadm.config_files:
     files: >-
-      {{ query('quorum.kubeadm.host_program', role_path ~ '/files/kubelet_certificates.py', __kubelet_certificates_modules) + __kubelet_certificates_files }}
+      {{ query('quorum.kubeadm._host_program', role_path ~ '/files/kubelet_certificates.py', __kubelet_certificates_modules) + __kubelet_certificates_files }}
     restart_units: ["{{ __kubelet_certificates_unit }}"]
   register: __kubelet_certificates_written
 

@@ -8,4 +8,4 @@ __kubelet_certificates_files:
   - path: "{{ __kubelet_certificates_programs }}/kubelet_certificates.py"
     content: "{{ lookup('ansible.builtin.file', 'kubelet_certificates.py', rstrip=false) }}"
   - path: "/etc/systemd/system/{{ __kubelet_certificates_unit }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'kubelet-certificates.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'kubelet-certificates.service.j2') }}"

@@ -40,6 +40,6 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(crictl_copied|crictl_downloaded|loaded|pulled)')
+    that: not query('quorum.kubeadm._lost_connections', '__kubernetes_(crictl_copied|crictl_downloaded|loaded|pulled)')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while it received its images; run again."
     quiet: true

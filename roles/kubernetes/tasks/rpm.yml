@@ -8,7 +8,7 @@
     username: "{{ __kubernetes_access.username or omit }}"
     password: "{{ __kubernetes_access.password or omit }}"
     mode: "{{ '0600' if __kubernetes_access.username else omit }}"
-    gpgkey: "{{ (__kubernetes_rpm_key_url | quorum.kubeadm.split_login).url }}"
+    gpgkey: "{{ (__kubernetes_rpm_key_url | quorum.kubeadm._split_login).url }}"
     gpgcheck: true
     proxy: "{{ kubernetes_repository_direct | ternary('', omit) }}"
     # An update of the system passes over them; this is how upstream holds them.

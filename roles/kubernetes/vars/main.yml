@@ -1,7 +1,7 @@
 ---
 __kubernetes_minor: "{{ kubernetes_version.split('.')[:2] | join('.') }}"
 __kubernetes_url: "{{ kubernetes_repository_url | replace('{minor}', __kubernetes_minor) }}"
-__kubernetes_access: "{{ __kubernetes_url | quorum.kubeadm.split_login }}"
+__kubernetes_access: "{{ __kubernetes_url | quorum.kubeadm._split_login }}"
 __kubernetes_rpm_key_url: "{{ kubernetes_repository_key_url | default(__kubernetes_url ~ '/rpm/repodata/repomd.xml.key', true) }}"
 # What is installed; the entry point prepare installs kubeadm alone.
 __kubernetes_programs: [kubelet, kubeadm, kubectl]
@@ -19,9 +19,9 @@ __kubernetes_installs_cri_tools: "{{ kubernetes_source == 'packages' and not (an
 
 __kubernetes_unit_files:
   - path: /etc/systemd/system/kubelet.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'kubelet.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'kubelet.service.j2') }}"
   - path: /etc/systemd/system/kubelet.service.d/10-kubeadm.conf
-    content: "{{ lookup('quorum.kubeadm.role_template', '10-kubeadm.conf.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', '10-kubeadm.conf.j2') }}"
 
 # Programs that someone else has installed are replaced only by an upgrade, and only those that the node has.
 __kubernetes_replaces: "{{ kubernetes_source == 'bundle' and (kubernetes_allow_version_change or not __kubernetes_with_kubelet) }}"

@@ -9,7 +9,7 @@
 
 - name: Present | Install the exporter
   quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', '_metrics.exporter', __metrics_program) + __metrics_files }}"
+    files: "{{ query('quorum.kubeadm._host_program', '_metrics.exporter', __metrics_program) + __metrics_files }}"
     restart_units: ["{{ __metrics_unit }}"]
   register: __metrics_written
 

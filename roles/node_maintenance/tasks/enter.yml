@@ -15,9 +15,9 @@
     __node_maintenance_enter_reset: {}
     __node_maintenance_enter_still: {}
 
-# The condition matters in a play that ignores unreachable hosts: see the lookup lost_connections.
+# The condition matters in a play that ignores unreachable hosts: see the lookup _lost_connections.
 - name: Enter | Take the node out of service
-  when: not query('quorum.kubeadm.lost_connections', '__node_maintenance_enter_')
+  when: not query('quorum.kubeadm._lost_connections', '__node_maintenance_enter_')
   block:
     - name: Enter | Check that the cluster tolerates the loss of the node
       quorum.kubeadm._visit:
@@ -154,8 +154,8 @@
 
 - name: Enter | Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__node_maintenance_enter_')
+    that: not query('quorum.kubeadm._lost_connections', '__node_maintenance_enter_')
     fail_msg: >-
       A connection was lost while the node was taken out of service, so the remaining tasks were skipped:
-      {{ query('quorum.kubeadm.lost_connections', '__node_maintenance_enter_') | join('; ') }}
+      {{ query('quorum.kubeadm._lost_connections', '__node_maintenance_enter_') | join('; ') }}
     quiet: true

@@ -70,8 +70,8 @@
 # Only now: a proxy that is unreachable must not keep the node cordoned.
 - name: Leave | Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__node_maintenance_leave_')
+    that: not query('quorum.kubeadm._lost_connections', '__node_maintenance_leave_')
     fail_msg: >-
       A connection was lost while the node was returned to service:
-      {{ query('quorum.kubeadm.lost_connections', '__node_maintenance_leave_') | join('; ') }}
+      {{ query('quorum.kubeadm._lost_connections', '__node_maintenance_leave_') | join('; ') }}
     quiet: true

@@ -1,7 +1,7 @@
 ---
 - name: Present | Install the shutdown service
   quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', '_node_loss.shutdown.program', __orderly_shutdown_program) + __orderly_shutdown_files }}"
+    files: "{{ query('quorum.kubeadm._host_program', '_node_loss.shutdown.program', __orderly_shutdown_program) + __orderly_shutdown_files }}"
     directories: [/var/lib/quorum-kubeadm]
     restart_units: ["{{ __orderly_shutdown_unit }}"]
   register: __orderly_shutdown_written

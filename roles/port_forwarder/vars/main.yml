@@ -9,20 +9,20 @@ __port_forwarder_memory: "{{ 256 + port_forwarder_max_connections | int // 16 }}
 # By the first one a host tells that it has a forwarder, or a part of one.
 __port_forwarder_files:
   - path: /etc/systemd/system/quorum-forwarder.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'forwarder.service.j2') }}"
   - path: "{{ __port_forwarder_file }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.cfg.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'forwarder.cfg.j2') }}"
     validate: [haproxy, -c, -f, "%s"]
   - path: "{{ __port_forwarder_programs }}/forwarder-state"
     content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'forwarder_state.py', rstrip=false) }}"
     mode: "0755"
   - path: "{{ __port_forwarder_rules }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.nft.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'forwarder.nft.j2') }}"
   - path: /etc/systemd/system/quorum-forwarder-rules.service
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-rules.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'forwarder-rules.service.j2') }}"
   - path: "{{ __port_forwarder_programs }}/forwarder-leaves"
     # With that first line, linters would take the template for a script.
-    content: "#!/bin/sh\n{{ lookup('quorum.kubeadm.role_template', 'forwarder-leaves.j2') }}"
+    content: "#!/bin/sh\n{{ lookup('quorum.kubeadm._role_template', 'forwarder-leaves.j2') }}"
     mode: "0755"
   # Its name sorts before that of the drop-in which hands the address over.
   - path: /etc/systemd/system/haproxy.service.d/quorum-forwarder.conf

@@ -22,13 +22,13 @@
   register: __reboot_done
   when:
     # In a play that ignores unreachable hosts, the package manager could still be running.
-    - not query('quorum.kubeadm.lost_connections', '__reboot_(?!done)')
+    - not query('quorum.kubeadm._lost_connections', '__reboot_(?!done)')
     - reboot_always or __reboot_asked.node.reboot_required
 
 - name: Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__reboot_')
+    that: not query('quorum.kubeadm._lost_connections', '__reboot_')
     fail_msg: >-
       A connection was lost while the host was updated and rebooted:
-      {{ query('quorum.kubeadm.lost_connections', '__reboot_') | join('; ') }}
+      {{ query('quorum.kubeadm._lost_connections', '__reboot_') | join('; ') }}
     quiet: true

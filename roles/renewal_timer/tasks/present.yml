@@ -7,7 +7,7 @@
 
 - name: Present | Install the program and its systemd units
   quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', '_certificates.renewal.renewer', __renewal_timer_program) + __renewal_timer_files }}"
+    files: "{{ query('quorum.kubeadm._host_program', '_certificates.renewal.renewer', __renewal_timer_program) + __renewal_timer_files }}"
     restart_units: ["{{ __renewal_timer_unit }}"]
   register: __renewal_timer_written
 

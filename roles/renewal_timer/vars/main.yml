@@ -23,6 +23,6 @@ __renewal_timer_files:
     # Not a task of its own, which would cost every unchanged host a round trip.
     validate: [sh, -c, 'systemd-analyze calendar "$1"', "%s", "{{ renewal_timer_schedule }}"]
   - path: "/etc/systemd/system/{{ __renewal_timer_service }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'renewal.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'renewal.service.j2') }}"
   - path: "/etc/systemd/system/{{ __renewal_timer_unit }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'renewal.timer.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'renewal.timer.j2') }}"

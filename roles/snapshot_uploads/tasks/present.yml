@@ -27,7 +27,7 @@
 
 - name: Present | Install the uploader and its systemd units
   quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', '_backup.uploads.uploader', __snapshot_uploads_program) + __snapshot_uploads_files }}"
+    files: "{{ query('quorum.kubeadm._host_program', '_backup.uploads.uploader', __snapshot_uploads_program) + __snapshot_uploads_files }}"
     restart_units: ["{{ __snapshot_uploads_timer }}"]
   register: __snapshot_uploads_written
 

@@ -18,6 +18,6 @@ __snapshot_uploads_files:
     mode: "0600"
     hidden: '(?i)(?<=key_id": ).*|(?<=_key": ).*|(?<=_proxy": ).*'
   - path: "/etc/systemd/system/{{ __snapshot_uploads_service }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'snapshot-uploads.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'snapshot-uploads.service.j2') }}"
   - path: "/etc/systemd/system/{{ __snapshot_uploads_timer }}"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'snapshot-uploads.timer.j2') }}"
+    content: "{{ lookup('quorum.kubeadm._role_template', 'snapshot-uploads.timer.j2') }}"

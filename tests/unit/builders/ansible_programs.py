@@ -18,7 +18,7 @@ PRELOAD = """
 from ansible.plugins.loader import filter_loader, test_loader
 
 test_loader.get("defined")
-for name in ("default", "quorum.kubeadm.containerd_config", "quorum.kubeadm.encryption_files"):
+for name in ("default", "quorum.kubeadm.containerd_config", "quorum.kubeadm._encryption_files"):
     filter_loader.get(name)
 """
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measure the API, DNS and Services from a pod in the background.
 
-Sends five requests a second to each from the network namespace of a pod on this node, and watches the writes of `drill_probe`.
+Sends five requests a second to each from the network namespace of a pod on this node, and watches the writes of `_drill_probe`.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """Start an etcd member on a dedicated host.
 
 A further member joins as a learner, and is promoted when it has caught up. Run the module on one host at a time.
-The host needs the CA (`etcd_authority`), a container runtime, kubeadm and the kubelet. `patches` must turn off what a kubelet asks an API server for.
+The host needs the CA (`_authority_keys`), a container runtime, kubeadm and the kubelet. `patches` must turn off what a kubelet asks an API server for.
 A member that has a manifest keeps its files; `kubeadm_reconfigure` changes them.
 """
 

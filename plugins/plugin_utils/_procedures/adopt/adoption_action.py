@@ -45,7 +45,7 @@ COMMAND_LINE = {
 }
 USUAL = {"ansible_connection": "ssh", "ansible_become_method": "sudo", "ansible_become_user": "root"}
 
-# adopt does not use the lookup cluster_hosts. Ansible imports its first action in the main process.
+# adopt does not use the lookup _cluster_hosts. Ansible imports its first action in the main process.
 settings.complete()
 
 

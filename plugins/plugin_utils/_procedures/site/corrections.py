@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 
 # Of a host's changes, so many are printed.
 SHOWN = 4
-# One of the many files that the lookup host_program puts beside a program.
+# One of the many files that the lookup _host_program puts beside a program.
 PROGRAM_MODULE = re.compile(r"(/\S+)/ansible_collections/\S+\.py$")
 # The work that host_differences does not predict, with the variables in which its tasks register their results.
 ON_HOSTS = {

@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import report_action
-from ansible_collections.quorum.kubeadm.plugins.filter.drill_rounds import drill_rounds
+from ansible_collections.quorum.kubeadm.plugins.filter._drill_rounds import drill_rounds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import AT_RISK, BACKEND, HOST, MEMBER, NOT_READY, PROXY, Expectation

@@ -13,7 +13,7 @@ import pytest
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import record_action, report_action, scene_action
-from ansible_collections.quorum.kubeadm.plugins.filter.drill_rounds import drill_rounds
+from ansible_collections.quorum.kubeadm.plugins.filter._drill_rounds import drill_rounds
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.pods import workloads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import pod_view

@@ -13,7 +13,7 @@ from builders.ansible_programs import run_in
 from builders.samples import clean_machine
 
 PLAYBOOK = """
-- hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
+- hosts: "{{ lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   tasks:
     - quorum.kubeadm._plan:

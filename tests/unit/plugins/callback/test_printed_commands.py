@@ -216,7 +216,7 @@ def test_the_command_of_a_refusal_runs_in_a_shell(tmp_path, playbook, callback):
 @pytest.mark.parametrize("callback", ["default", "quorum.kubeadm.terminal"])
 def test_the_failure_of_any_task_is_completed(tmp_path, callback):
     task = {"ansible.builtin.fail": {"msg": "it is broken: run quorum.kubeadm.repair"}}
-    status, output, result = run(tmp_path, [{"hosts": "{{ lookup('quorum.kubeadm.cluster_hosts') }}", "tasks": [task]}], ANSIBLE_STDOUT_CALLBACK=callback)
+    status, output, result = run(tmp_path, [{"hosts": "{{ lookup('quorum.kubeadm._cluster_hosts') }}", "tasks": [task]}], ANSIBLE_STDOUT_CALLBACK=callback)
     whole = f"it is broken: run `{REPAIR} -i hosts.yml`"
     assert (status, whole in output, result["errors"][0]["message"]) == (2, True, whole)
 

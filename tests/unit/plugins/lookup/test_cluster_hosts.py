@@ -12,7 +12,7 @@ from typing import NamedTuple
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.lookup import cluster_hosts
+from ansible_collections.quorum.kubeadm.plugins.lookup import _cluster_hosts
 
 from builders.ansible_programs import run_in
 
@@ -77,12 +77,12 @@ def test_how_it_ends(runs: dict[str, Ended], name: str, well: bool, line: str) -
 
 def test_an_older_ansible_is_refused() -> None:
     required = yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text(encoding="utf-8"))["requires_ansible"]
-    assert required == f">={'.'.join(map(str, cluster_hosts.OLDEST_CORE))}.0"
-    assert [problem.subject for problem in cluster_hosts.version_problems("2.21.4", "3.14.2")] == ["ansible-core 2.21.4", "Python 3.14.2"]
-    assert not list(cluster_hosts.version_problems("2.23.0rc1", "3.15.0"))
+    assert required == f">={'.'.join(map(str, _cluster_hosts.OLDEST_CORE))}.0"
+    assert [problem.subject for problem in _cluster_hosts.version_problems("2.21.4", "3.14.2")] == ["ansible-core 2.21.4", "Python 3.14.2"]
+    assert not list(_cluster_hosts.version_problems("2.23.0rc1", "3.15.0"))
 
 
 def test_whose_playbook_it_is() -> None:
     """Tags are refused where no task has one."""
     ours = (SITE, str(ROOT / "site.yml"), str(ROOT / "collections/ansible_collections/quorum/kubeadm/playbooks/upgrade.yml"))
-    assert all(map(cluster_hosts.is_ours, ours)) and not any(map(cluster_hosts.is_ours, (str(ROOT / "mine.yml"), "/srv/site.yml", "other.collection.site")))
+    assert all(map(_cluster_hosts.is_ours, ours)) and not any(map(_cluster_hosts.is_ours, (str(ROOT / "mine.yml"), "/srv/site.yml", "other.collection.site")))

@@ -12,7 +12,7 @@ from pathlib import Path
 import jinja2
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import LookupModule, program_files
+from ansible_collections.quorum.kubeadm.plugins.lookup._host_program import LookupModule, program_files
 
 from builders.machines import lay_out
 

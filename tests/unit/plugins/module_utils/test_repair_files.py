@@ -16,7 +16,7 @@ from datetime import datetime, timedelta
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import serving
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import archive as archives
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result

@@ -14,7 +14,7 @@ from pathlib import Path
 from unittest.mock import MagicMock
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import program_files
+from ansible_collections.quorum.kubeadm.plugins.lookup._host_program import program_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.filter.containerd_restarts import containerd_restarts
+from ansible_collections.quorum.kubeadm.plugins.filter._containerd_restarts import containerd_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import unit_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline

@@ -9,7 +9,7 @@ import json
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.quorum.kubeadm.plugins.filter.changed_encryption import changed_encryption
+from ansible_collections.quorum.kubeadm.plugins.filter._changed_encryption import changed_encryption
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest, stored_objects

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import planned_hosts
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import planned_hosts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import parse_deprecated_apis
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import cluster_bundle

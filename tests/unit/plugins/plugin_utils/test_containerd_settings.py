@@ -16,7 +16,7 @@ from ansible.errors import AnsibleFilterError
 from hypothesis import given, strategies
 
 from ansible_collections.quorum.kubeadm.plugins.filter.containerd_config import containerd_config
-from ansible_collections.quorum.kubeadm.plugins.filter.containerd_restarts import containerd_restarts
+from ansible_collections.quorum.kubeadm.plugins.filter._containerd_restarts import containerd_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import redacted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen

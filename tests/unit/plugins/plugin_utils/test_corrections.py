@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import program_files
+from ansible_collections.quorum.kubeadm.plugins.lookup._host_program import program_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import node_names
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import node_names
 from ansible_collections.quorum.kubeadm.plugins.modules.cluster_info import drain_facts
 
 from builders.machines import objects

@@ -20,7 +20,7 @@ from builders.company import ROOT
 
 PEM = "-----BEGIN CERTIFICATE-----\n"
 SAVE = "; save it as UTF-8 without a byte-order mark (BOM)"
-PLAY = "- hosts: \"{{ lookup('quorum.kubeadm.cluster_hosts') }}\"\n  gather_facts: false\n  tasks: [{ansible.builtin.debug: }]\n"
+PLAY = "- hosts: \"{{ lookup('quorum.kubeadm._cluster_hosts') }}\"\n  gather_facts: false\n  tasks: [{ansible.builtin.debug: }]\n"
 
 
 def saved(path, text, encoding="utf-8"):

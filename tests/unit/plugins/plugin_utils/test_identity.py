@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import serving
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan

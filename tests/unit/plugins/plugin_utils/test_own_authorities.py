@@ -16,7 +16,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
-from ansible_collections.quorum.kubeadm.plugins.filter.trust_anchors import trust_anchors
+from ansible_collections.quorum.kubeadm.plugins.filter._trust_anchors import trust_anchors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, client_context
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.authority import forbidden, parse

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_scope
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import hosts_in_scope
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared, scope, summary
 
 from builders.cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, plan

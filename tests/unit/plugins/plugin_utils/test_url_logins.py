@@ -82,7 +82,7 @@ def test_a_login_is_not_in_the_plan_and_reaches_the_role(name: str) -> None:
     plan: Any = make_plan(request(inputs={name: URL, **network}))
     assert "zq" not in json.dumps(plan)
     assert restored(plan["inputs"][name.removeprefix("cluster_")], URL) in (URL, [URL])
-    assert any(f"quorum.kubeadm.with_login({name} " in path.read_text(encoding="utf-8") for path in ROOT.glob("playbooks/**/*.yml"))
+    assert any(f"quorum.kubeadm._with_login({name} " in path.read_text(encoding="utf-8") for path in ROOT.glob("playbooks/**/*.yml"))
 
 
 @pytest.mark.parametrize("name", TAKING)

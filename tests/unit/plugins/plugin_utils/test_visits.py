@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import failed_visits, standing, visited_at_once, why_failed
+from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import failed_visits, standing, visited_at_once, why_failed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import Order, at_once, failures, lines, visits, walking_order
 
 CONTROL_PLANES, WORKERS = ["cp1", "cp2", "cp3"], ["w1", "w2", "w3", "w4", "w5"]

@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: planned_hosts
-  short_description: Select the hosts of a play from the plan
-  version_added: 0.2.0
+  name: _planned_hosts
+  short_description: Internal. Select the hosts of a play from the plan
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - For the C(hosts) of a play, which sees no variable of a host by itself. A play without hosts costs nothing, where each task that is skipped costs every
       host some time and a line.
   options:
@@ -24,11 +22,4 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Let the others join
-    hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining') }}"
-
-RETURN:
-  _value:
-    description: Their names in the inventory, each once; none where there is no plan.
-    type: list
-    elements: str
+  # See playbooks/restore.yml.

@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: failed_visits
-  short_description: List the nodes on which a procedure failed
-  version_added: 0.2.0
+  name: _failed_visits
+  short_description: Internal. List the nodes on which a procedure failed
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - Of the nodes that a procedure visits, those whose visit has begun and failed, or was not seen to come to its end, each with the reason.
     - A gate that has failed has a line too. So has a stop by C(stop_after) or C(stop_before), except with O(at_end).
     - A visit leaves the facts C(visit_began), C(visit_stage), C(visit_failed) and C(visit_ended).
@@ -29,12 +27,4 @@ DOCUMENTATION:
       default: false
 
 EXAMPLES: |
-  - name: Visit the next node only when all is well
-    ansible.builtin.include_tasks: tasks/maintenance/visit.yml
-    when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
-
-RETURN:
-  _value:
-    description: A line for each of them.
-    type: list
-    elements: str
+  # See playbooks/change_endpoint.yml.

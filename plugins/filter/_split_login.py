@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: split_login
-short_description: Take the login out of a URL
-version_added: 0.25.0
+name: _split_login
+short_description: Internal. Take the login out of a URL
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - For programs that log their URLs, and take a login separately.
 options:
   _input:
@@ -20,15 +18,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Show a repository
-  ansible.builtin.debug:
-    msg: "{{ (kubernetes_repository_url | quorum.kubeadm.split_login).url }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The C(url) without its login, and the decoded C(username) and C(password), which are empty if it has none.
-  type: dict
+# See roles/containerd/tasks/rpm.yml.
 """
 
 from collections.abc import Callable
@@ -46,4 +36,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"split_login": split_login}
+        return {"_split_login": split_login}

@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: cluster_groups
-  short_description: List the cluster's groups that have hosts
-  version_added: 0.25.0
+  name: _cluster_groups
+  short_description: Internal. List the cluster's groups that have hosts
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - For C(hosts) of a play. Ansible warns of a host pattern with a group that does not exist.
   positional: names
   options:
@@ -24,11 +22,4 @@ DOCUMENTATION:
       default: [control_planes, workers, proxies]
 
 EXAMPLES: |
-  - name: Work on the nodes
-    hosts: "{{ groups | default({}) | quorum.kubeadm.cluster_groups(['control_planes', 'workers']) }}"
-
-RETURN:
-  _value:
-    description: The names of the groups.
-    type: list
-    elements: str
+  # See playbooks/change_endpoint.yml.

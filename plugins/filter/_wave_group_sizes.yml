@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: visited_at_once
-  short_description: Return how many workers are maintained at the same time
-  version_added: 0.2.0
+  name: _wave_group_sizes
+  short_description: Internal. Return the sizes of the groups from which waves are chosen
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - For the C(serial) of a play, which sees no variable of a host by itself.
   options:
     _input:
@@ -18,11 +16,4 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Reboot workers
-    hosts: "{{ groups.visited_workers | default([]) }}"
-    serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
-
-RETURN:
-  _value:
-    description: The number, or 1 if no node is visited.
-    type: int
+  # See playbooks/visits.yml.

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: containerd_restarts
-short_description: Find the nodes on which a restart of containerd was deferred
-version_added: 0.2.0
+name: _containerd_restarts
+short_description: Internal. Find the nodes on which a restart of containerd was deferred
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Sorts the members of a cluster by what the role P(quorum.kubeadm.containerd#role) registered with C(containerd_defer_restart).
 options:
   _input:
@@ -20,16 +18,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Restart containerd, one node at a time
-  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).pending }}"
-  serial: 1
-  roles: [quorum.kubeadm.containerd]
-"""
-
-RETURN = r"""
-_value:
-  description: C(pending), the members that need a restart, workers first; and C(others), the remaining members if any is pending.
-  type: dict
+# See playbooks/site_prepare.yml.
 """
 
 from collections.abc import Callable, Mapping
@@ -60,4 +49,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"containerd_restarts": containerd_restarts}
+        return {"_containerd_restarts": containerd_restarts}

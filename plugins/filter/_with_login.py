@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: with_login
-short_description: Give a URL of the plan its login back
-version_added: 0.25.0
+name: _with_login
+short_description: Internal. Give a URL of the plan its login back
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - The plan has no logins. A URL gets that of the input only if both name the same server.
 positional: given
 options:
@@ -25,17 +23,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Install Kubernetes
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubernetes
-  vars:
-    kubernetes_repository_url: "{{ plan.inputs.repository_url | quorum.kubeadm.with_login(cluster_repository_url | default('')) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The same, with logins.
-  type: raw
+# See playbooks/tasks/charts/releases.yml.
 """
 
 from collections.abc import Callable
@@ -54,4 +42,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"with_login": with_login}
+        return {"_with_login": with_login}

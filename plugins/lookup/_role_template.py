@@ -6,12 +6,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: role_template
-short_description: Render a template of a role
-version_added: 0.10.0
+name: _role_template
+short_description: Internal. Render a template of a role
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Like P(ansible.builtin.template#lookup), which first makes a deep copy of all variables. Those include the plan of every host in the cluster.
 options:
   _terms:
@@ -22,16 +20,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Show HAProxy's unit
-  ansible.builtin.debug:
-    msg: "{{ lookup('quorum.kubeadm.role_template', 'haproxy.service.conf.j2') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The rendered texts.
-  type: list
-  elements: str
+# See roles/containerd/vars/main.yml.
 """
 
 from collections.abc import Mapping, Sequence

@@ -7,9 +7,8 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: host_program
-short_description: List the files of one of the collection's services
-version_added: 0.12.0
+name: _host_program
+short_description: Internal. List the files of one of the collection's services
 author: Quorum contributors (@quorum)
 description:
   - Returns an executable that calls C(main) of a Python module in the collection's C(module_utils), and the modules that it imports. So services share
@@ -27,16 +26,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Install the exporter
-  quorum.kubeadm.config_files:
-    files: "{{ query('quorum.kubeadm.host_program', '_metrics.exporter', '/usr/local/libexec/quorum-kubeadm/metrics/quorum-metrics') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The files, as M(quorum.kubeadm.config_files) takes them.
-  type: list
-  elements: dict
+# See roles/etcd_snapshots/tasks/scheduled.yml.
 """
 
 import ast

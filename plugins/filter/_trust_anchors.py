@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: trust_anchors
-short_description: Let OpenSSL trust intermediate CAs without their root
-version_added: 0.19.0
+name: _trust_anchors
+short_description: Internal. Let OpenSSL trust intermediate CAs without their root
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Does to each certificate that is not self-signed what C(openssl x509 -addtrust serverAuth) does, for programs such as HAProxy that have no option
     to accept a partial chain. All other text stays as it is.
 options:
@@ -21,17 +19,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write the CA for HAProxy
-  ansible.builtin.copy:
-    content: "{{ ca_certificate | quorum.kubeadm.trust_anchors }}"
-    dest: /etc/haproxy/ca.crt
-    mode: "0644"
-"""
-
-RETURN = r"""
-_value:
-  description: The text, with a C(TRUSTED CERTIFICATE) block for each intermediate CA.
-  type: str
+# See roles/haproxy/vars/main.yml.
 """
 
 import re
@@ -62,4 +50,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"trust_anchors": trust_anchors}
+        return {"_trust_anchors": trust_anchors}

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: encryption_files
-short_description: Render an API server's encryption configuration
-version_added: 0.2.0
+name: _encryption_files
+short_description: Internal. Render an API server's encryption configuration
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Adds the keys' secrets to the providers from C(_plan:make), which contain none. If a key is missing, there is no file.
 positional: _input, keys
 options:
@@ -26,18 +24,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write the file of the API server
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.control_plane_files
-  vars:
-    control_plane_files_list: "{{ plan.encryption.described | quorum.kubeadm.encryption_files(cluster_encryption_keys) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The file, as the role P(quorum.kubeadm.control_plane_files#role) takes it, or nothing.
-  type: list
-  elements: dict
+# See playbooks/tasks/repair/files.yml.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -57,4 +44,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"encryption_files": encryption_files}
+        return {"_encryption_files": encryption_files}

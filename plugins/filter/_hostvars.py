@@ -106,16 +106,16 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {
-            "cluster_groups": cluster_groups,
-            "failed_visits": failed_visits,
-            "hosts_in_scope": hosts_in_scope,
-            "node_names": node_names,
-            "planned_hosts": planned_hosts,
-            "serving": serving,
-            "standing": standing,
-            "still_cordoned": still_cordoned,
-            "visited_at_once": visited_at_once,
-            "wave_group_sizes": wave_group_sizes,
-            "why_failed": why_failed,
-            "with_etcd_hosts": with_etcd_hosts,
+            "_cluster_groups": cluster_groups,
+            "_failed_visits": failed_visits,
+            "_hosts_in_scope": hosts_in_scope,
+            "_node_names": node_names,
+            "_planned_hosts": planned_hosts,
+            "_serving": serving,
+            "_standing": standing,
+            "_still_cordoned": still_cordoned,
+            "_visited_at_once": visited_at_once,
+            "_wave_group_sizes": wave_group_sizes,
+            "_why_failed": why_failed,
+            "_with_etcd_hosts": with_etcd_hosts,
         }

@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: why_failed
-  short_description: Return the error message of a failed task
-  version_added: 0.2.0
+  name: _why_failed
+  short_description: Internal. Return the error message of a failed task
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - The message in the result of a task that failed. Of a loop, it is those of the items that failed.
   positional: no_log
   options:
@@ -21,14 +19,6 @@ DOCUMENTATION:
       description: Whether the task has C(no_log), which hides the message.
       type: bool
       default: false
-      version_added: 0.20.0
 
 EXAMPLES: |
-  - name: Remember what went wrong
-    ansible.builtin.set_fact:
-      visit_failed: "{{ ansible_failed_result | quorum.kubeadm.why_failed }}"
-
-RETURN:
-  _value:
-    description: The reason.
-    type: str
+  # See playbooks/begin.yml.

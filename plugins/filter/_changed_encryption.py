@@ -5,16 +5,14 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: changed_encryption
-short_description: Find the encryption providers that an API server gets with new files
-version_added: 0.14.0
+name: _changed_encryption
+short_description: Internal. Find the encryption providers that an API server gets with new files
 author: Quorum contributors (@quorum)
-description:
-  - Internal to this collection's playbooks and roles.
+description: Reads them from the files that change, before those are written.
 positional: _input, files, own_files, sources
 options:
   _input:
-    description: How the control plane encrypts now, as M(quorum.kubeadm.node_info) returns it.
+    description: How the control plane encrypts now, as C(node_info) returns it.
     type: dict
     required: true
   files:
@@ -35,19 +33,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check that no object needs a key that is removed
-  quorum.kubeadm.stored_encryption:
-    layout: "{{ changed.layout | default(omit) }}"
-    file: "{{ changed.file | default(omit) }}"
-  vars:
-    changed: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files) }}"
-  when: changed | length > 0
-"""
-
-RETURN = r"""
-_value:
-  description: The options of M(quorum.kubeadm.stored_encryption); empty if the providers stay.
-  type: dict
+# See playbooks/tasks/drift/preserve.yml.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -99,4 +85,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"changed_encryption": changed_encryption}
+        return {"_changed_encryption": changed_encryption}

@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: heartbeat_files
-short_description: Render the kubelet's drop-in for a node loss budget
-version_added: 0.21.0
+name: _heartbeat_files
+short_description: Internal. Render the kubelet's drop-in for a node loss budget
 author: Quorum contributors (@quorum)
-description:
-  - Internal to this collection's playbooks and roles.
+description: Returns it as a list of one file, with C(path) and C(content).
 positional: _input
 options:
   _input:
@@ -20,17 +18,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write the drop-in
-  quorum.kubeadm.config_files:
-    files: "{{ 20 | quorum.kubeadm.heartbeat_files }}"
-    restart_units: [kubelet.service]
-"""
-
-RETURN = r"""
-_value:
-  description: The file, as M(quorum.kubeadm.config_files) takes it.
-  type: list
-  elements: dict
+# See playbooks/tasks/site/install.yml.
 """
 
 from collections.abc import Callable
@@ -49,4 +37,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """By name."""
-        return {"heartbeat_files": heartbeat_files}
+        return {"_heartbeat_files": heartbeat_files}

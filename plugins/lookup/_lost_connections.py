@@ -6,12 +6,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: lost_connections
-short_description: List the connection errors in a host's registered results
-version_added: 0.2.0
+name: _lost_connections
+short_description: Internal. List the connection errors in a host's registered results
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - A play that must reach its end sets C(ignore_unreachable). Ansible then runs the next task after a lost connection, and no C(rescue) section notices it.
   - As the condition of a block, this lookup skips every task after a lost connection, also in included files and roles. An assertion after the block turns
     the loss into a failure.
@@ -26,30 +24,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Upgrade the node
-  when: not query('quorum.kubeadm.lost_connections')
-  block:
-    - name: Install the packages
-      ansible.builtin.apt:
-        name: kubeadm
-      register: __visit_installed
-
-    - name: Restart the kubelet
-      ansible.builtin.systemd_service:
-        name: kubelet
-        state: restarted
-      register: __visit_restarted
-
-- name: Check that no connection was lost
-  ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections')
-"""
-
-RETURN = r"""
-_raw:
-  description: One message for each different connection error. Empty if there was none.
-  type: list
-  elements: str
+# See playbooks/tasks/maintenance/none_lost.yml.
 """
 
 import re

@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: wave_group_sizes
-  short_description: Return the sizes of the groups from which waves are chosen
-  version_added: 0.16.0
+  name: _visited_at_once
+  short_description: Internal. Return how many workers are maintained at the same time
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - For the C(serial) of a play, which sees no variable of a host by itself.
   options:
     _input:
@@ -18,12 +16,4 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Reboot workers
-    hosts: "{{ groups.visited_workers | default([]) }}"
-    serial: "{{ hostvars | default({}) | quorum.kubeadm.wave_group_sizes }}"
-
-RETURN:
-  _value:
-    description: The numbers of workers. There is at least one number.
-    type: list
-    elements: int
+  # See playbooks/tasks/upgrade/one_version.yml.

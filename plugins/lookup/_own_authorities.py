@@ -6,28 +6,15 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: own_authorities
-short_description: Read the CAs of C(cluster_certificate_authorities)
-version_added: 0.19.0
+name: _own_authorities
+short_description: Internal. Read the CAs of C(cluster_certificate_authorities)
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Reads and decrypts the files, and fails if a CA cannot be used. The result contains private keys.
 """
 
 EXAMPLES = r"""
-- name: Initialise the first control plane
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubeadm_init
-  vars:
-    kubeadm_init_authorities: "{{ query('quorum.kubeadm.own_authorities') }}"
-"""
-
-RETURN = r"""
-_list:
-  description: The CAs, as M(quorum.kubeadm.kubeadm_init) takes them.
-  type: list
-  elements: dict
+# See playbooks/site_init.yml.
 """
 
 from typing import Any

@@ -15,12 +15,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import check_targets, rounds_of
 
 DOCUMENTATION = r"""
-name: drill_rounds
-short_description: List the rounds of a drill
-version_added: 0.2.0
+name: _drill_rounds
+short_description: Internal. List the rounds of a drill
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Each fault once, and then all of them again. Fails when it does not know one of them.
 options:
   _input:
@@ -36,35 +34,21 @@ options:
     description: Whether etcd runs on the control planes. If not, its faults are left out.
     type: bool
     default: true
-    version_added: 0.6.0
   alerts:
     description: Whether alerts are watched. The fault C(etcd_without_quorum) then has an additional round, with the number 0.
     type: bool
     default: false
-    version_added: 0.12.0
   nodes:
     description: The nodes by their names in the inventory. If there are any, it fails for a fault that has no target among them.
     type: dict
-    version_added: 0.21.0
   worker:
     description: The inventory name of the worker that the faults of a worker hit. Empty for the last one.
     type: str
     default: ""
-    version_added: 0.21.0
 """
 
 EXAMPLES = r"""
-- name: Break every fault three times
-  ansible.builtin.include_tasks: round.yml
-  loop: "{{ [] | quorum.kubeadm.drill_rounds(repeats=3) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: By round, its number and the fault.
-  type: list
-  elements: list
-  sample: [[1, haproxy_killed], [1, haproxy_hung], [2, haproxy_killed], [2, haproxy_hung]]
+# See roles/drill/vars/main.yml.
 """
 
 
@@ -87,4 +71,4 @@ class FilterModule:
     """The filter's registration."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"drill_rounds": drill_rounds}
+        return {"_drill_rounds": drill_rounds}

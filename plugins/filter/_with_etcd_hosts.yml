@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: with_etcd_hosts
-  short_description: Add the dedicated etcd hosts to the hosts of a play
-  version_added: 0.6.0
+  name: _with_etcd_hosts
+  short_description: Internal. Add the dedicated etcd hosts to the hosts of a play
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - A pattern cannot name the group C(etcd), which most inventories lack and some have for another purpose.
   options:
     _input:
@@ -22,11 +20,4 @@ DOCUMENTATION:
       default: control_planes:workers:proxies
 
 EXAMPLES: |
-  - name: Prepare the hosts that run a kubelet
-    hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
-
-RETURN:
-  _value:
-    description: The pattern, and the names of those hosts.
-    type: list
-    elements: str
+  # See playbooks/begin.yml.

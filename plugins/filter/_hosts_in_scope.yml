@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: hosts_in_scope
-  short_description: Return the hosts that need the work of a play
-  version_added: 0.7.0
+  name: _hosts_in_scope
+  short_description: Internal. Return the hosts that need the work of a play
   author: Quorum contributors (@quorum)
-  description:
-    - Internal to this collection's playbooks and roles.
+  description: A host that matches the inventory is left out.
   options:
     _input:
       description: The variables of all hosts, O(ignore:hostvars). Those of the run have what C(_plan:scope) returned as C(__site_scope).
@@ -21,11 +19,4 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Prepare the nodes
-    hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"
-
-RETURN:
-  _value:
-    description: The hosts; none if the run has ended earlier.
-    type: list
-    elements: str
+  # See playbooks/restore.yml.

@@ -4,13 +4,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: node_names
-  short_description: Return the names of the Nodes of hosts
-  version_added: 0.14.0
+  name: _serving
+  short_description: Internal. Select the hosts whose API server is ready
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
-    - Reads the results of C(_plan:look) that are registered as C(found).
+    - Selects the hosts whose API server was ready when C(_plan:look) ran, in the order given.
   options:
     _input:
       description: Names of hosts.
@@ -21,6 +19,10 @@ DOCUMENTATION:
       description: The variables of all hosts, O(ignore:hostvars).
       type: dict
       required: true
+    facts_variable:
+      description: The variable that the result of C(_plan:look) was registered as.
+      type: str
+      default: found
     elsewhere:
       description: Results of C(_plan:look) for hosts beyond the play, from a loop over their names.
       type: list
@@ -28,15 +30,4 @@ DOCUMENTATION:
       default: []
 
 EXAMPLES: |
-  - name: Gather facts about the running cluster
-    quorum.kubeadm.cluster_info:
-      drain_facts: true
-      drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm.node_names(hostvars) }}"
-    delegate_to: cp1
-    run_once: true
-
-RETURN:
-  _value:
-    description: The names; none at all if a member of the cluster does not know its own.
-    type: list
-    elements: str
+  # See playbooks/adopt.yml.

@@ -5,29 +5,16 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: sudo_hosts
-short_description: List the hosts of the cluster that need become
-version_added: 0.25.0
+name: _sudo_hosts
+short_description: Internal. List the hosts of the cluster that need become
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Returns the hosts of the cluster whose SSH user is not root, and for which neither the inventory nor Ansible's configuration sets C(become).
   - Returns none if the run includes a playbook that is not this collection's.
 """
 
 EXAMPLES = r"""
-- name: Use sudo where the login is not root
-  ansible.builtin.add_host:
-    name: "{{ item }}"
-    ansible_become: true
-  loop: "{{ query('quorum.kubeadm.sudo_hosts') }}"
-"""
-
-RETURN = r"""
-_list:
-  description: The names of the hosts.
-  type: list
-  elements: str
+# See playbooks/sudo.yml.
 """
 
 from collections.abc import Mapping, Sequence

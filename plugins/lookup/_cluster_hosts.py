@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: cluster_hosts
-short_description: Return the host pattern of the cluster
-version_added: 0.2.0
+name: _cluster_hosts
+short_description: Internal. Return the host pattern of the cluster
 author: Quorum contributors (@quorum)
 description:
-  - Internal to this collection's playbooks and roles.
   - Returns the groups that this collection's playbooks work on, for C(hosts) of a play, as far as they have hosts.
   - Fails where the run would end well because it does nothing - without an inventory, with hosts in other groups only, or with options that pass over the plan.
     Ansible itself skips a play without hosts.
@@ -23,16 +21,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at the hosts
-  hosts: "{{ lookup('quorum.kubeadm.cluster_hosts') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The pattern.
-  type: list
-  elements: str
-  sample: ["control_planes:workers:proxies"]
+# See playbooks/bundle.yml.
 """
 
 import difflib

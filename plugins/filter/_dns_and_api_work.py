@@ -6,12 +6,10 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-name: dns_and_api_work
-short_description: What a procedure changes in how pods reach DNS and the API
-version_added: 0.21.0
+name: _dns_and_api_work
+short_description: Internal. What a procedure changes in how pods reach DNS and the API
 author: Quorum contributors (@quorum)
-description:
-  - Internal to the collection's playbooks.
+description: Returns the arguments of C(_dns_and_api) for a goal; empty if it need not run.
 positional: cluster, goal
 options:
   _input:
@@ -19,7 +17,7 @@ options:
     type: dict
     required: true
   cluster:
-    description: The cluster of M(quorum.kubeadm.cluster_info); empty if there is none.
+    description: The cluster of C(cluster_info); empty if there is none.
     type: dict
     required: true
   goal:
@@ -36,13 +34,7 @@ options:
 """
 
 EXAMPLES = r"""
-dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'update_dns') }}"
-"""
-
-RETURN = r"""
-_value:
-  description: Arguments of C(_dns_and_api); empty if it need not run.
-  type: dict
+# See playbooks/change_endpoint.yml.
 """
 
 from collections.abc import Callable
@@ -55,4 +47,4 @@ class FilterModule:
     """Entry point."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        return {"dns_and_api_work": work}
+        return {"_dns_and_api_work": work}

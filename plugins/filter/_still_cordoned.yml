@@ -4,12 +4,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 DOCUMENTATION:
-  name: still_cordoned
-  short_description: Select the hosts that an earlier run left cordoned
-  version_added: 0.4.0
+  name: _still_cordoned
+  short_description: Internal. Select the hosts that an earlier run left cordoned
   author: Quorum contributors (@quorum)
   description:
-    - Internal to this collection's playbooks and roles.
     - Returns the hosts whose nodes an earlier procedure left cordoned, and on which this run has not begun to work.
   options:
     _input:
@@ -27,12 +25,4 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: List the nodes that are still cordoned
-    ansible.builtin.debug:
-      msg: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes) }}"
-
-RETURN:
-  _value:
-    description: The hosts.
-    type: list
-    elements: str
+  # See playbooks/end.yml.
