@@ -10,6 +10,9 @@ breaking_changes:
   - >-
     drill - each fault and figure has one name. Write ``active_router_*`` for the faults ``holder_*``, and ``advertisement`` for the timing ``advert``.
     In results, read ``active_router``, ``watch_stalled`` and ``writes_stalled`` for ``holder``, ``deaf`` and ``stalled``.
+  - >-
+    balancer_test - the modules ``balancer_listener``, ``balancer_probe`` and ``balancer_watch``, which the role's README named, are internal and no longer
+    in the reference, which now lists only what you can rely on. Call the role instead.
   - node_info - the option ``ports`` had no effect, and is gone. Leave it out; the process of every listening port is returned.
   - >-
     kubeadm_init - the role no longer registers ``kubeadm_init_admin``, so the administrator's key stays out of the play's variables. Set
