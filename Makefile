@@ -46,10 +46,10 @@ history:
 	@[[ -e .git && $$(git rev-parse --is-shallow-repository) == false ]] || \
 	    { echo 'These tests take earlier releases from the history: use a git clone, and run `git fetch --unshallow` in a shallow one.' >&2; exit 1; }
 
-check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only Python and make)
+check: check-tools ## Run ruff, shellcheck, mypy and the quick unit tests (needs only Python and make)
 	tests/run_linters
 	mypy
-	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal
+	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal -m "not plays"
 
 test: setup-upgrade ## Run the linters, the unit tests and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
@@ -87,7 +87,7 @@ sanity: tools ## Run ansible-test sanity and Galaxy's importer
 	tests/run_sanity --test pylint
 	$(LESS_GC) tests/import_to_galaxy
 
-unit: setup ## Run the unit tests, and skip none (needs root or sudo)
+unit: setup ## Run all unit tests, and skip none (needs root or sudo)
 	$(LESS_GC) QUORUM_NO_SKIPS=1 PATH="$$PATH:/usr/sbin:/sbin" pytest
 
 adoption: setup ## Test the adoption of a control plane that was built by hand

@@ -14,6 +14,8 @@ import yaml
 from builders.ansible_programs import run_in
 from builders.machines import FIXTURES
 
+pytestmark = pytest.mark.plays
+
 SSH = r"""
 import json, re, sys
 line = " ".join(sys.argv)

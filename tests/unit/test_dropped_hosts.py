@@ -14,6 +14,8 @@ import yaml
 from builders.ansible_programs import CONFIGURATION, run_in
 from builders.task_files import plays_of
 
+pytestmark = pytest.mark.plays
+
 ROOT = Path(__file__).parents[2]
 PLAN = {
     "order": {"control_planes": ["cp1"]},

@@ -7,9 +7,12 @@ from __future__ import annotations
 
 import re
 
+import pytest
 import yaml
 
 from builders.ansible_programs import run_in
+
+pytestmark = pytest.mark.plays
 
 # Closing takes two seconds, and the proxy `idle` has no connections.
 SSH = r"""#!/bin/sh

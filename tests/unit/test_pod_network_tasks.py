@@ -12,6 +12,8 @@ from builders.ansible_programs import run_without_modules
 from builders.cluster_plan import plan
 from builders.task_files import ROOT
 
+pytestmark = pytest.mark.plays
+
 MANIFEST = str(ROOT / "molecule/calico/files/calico.yaml")
 WORKLOADS = [{"kind": "DaemonSet", "namespace": "kube-system", "name": "calico-node"}]
 # In place of ssh: records each module and its arguments.

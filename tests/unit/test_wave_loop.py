@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import json
 
+import pytest
 import yaml
 
 from builders.ansible_programs import CONFIGURATION, run_without_modules
 from builders.lost_connections import FIRST, inventory
+
+pytestmark = pytest.mark.plays
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
 SSH = r"""#!/bin/sh

@@ -31,12 +31,13 @@ PARAMS: dict[str, Any] = {
     "reset": False,
     "kubeconfig": None,
 }
+SUCCEEDED = Result(0, SAID, "")
 
 
 class Kubeadm:
     """A kubeadm that leaves on the node what the real one leaves."""
 
-    def __init__(self, node: Node, init: Result = Result(0, SAID, "")) -> None:
+    def __init__(self, node: Node, init: Result = SUCCEEDED) -> None:
         self.node = node
         self.init = init
         self.calls: list[str] = []
