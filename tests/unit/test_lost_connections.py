@@ -117,7 +117,7 @@ def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_pat
     playbook = "tasks/upgrade/one_version.yml"
     (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == "Prepare the workers"]
     done = run(tmp_path, [{**play, "hosts": "workers"}], inventory([0]), playbook)
-    of_packages = [module for module in done.calls["0"] if module.startswith(("apt_", "systemd"))]
+    of_packages = [module for module in done.calls["0"] if module.startswith(("apt_", "_apt_", "systemd"))]
     assert of_packages == ["apt_source", "_apt_packages", "_apt_packages", "_apt_packages:latest", "apt_source", "_apt_packages"], done.output
 
 
