@@ -32,9 +32,15 @@ def signer(found: Any, name: str) -> list[str]:
     return with_issuers(text, (own["chain"] or "") if name == CLUSTER else "")
 
 
+@cache
+def _pins(pem: str) -> frozenset[str]:
+    """Cached, because most hosts have the same text."""
+    return frozenset(public_key_pin(block) for block in public_blocks(pem) if is_certificate(block))
+
+
 def pins(pem: str) -> set[str]:
     """The hashes of all CAs in a text."""
-    return {public_key_pin(block) for block in public_blocks(pem) if is_certificate(block)}
+    return set(_pins(pem))
 
 
 def rotating(found: Node) -> set[str]:

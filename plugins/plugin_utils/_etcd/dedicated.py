@@ -31,7 +31,9 @@ def client_url(host: Host) -> str:
 def stored_external(situation: Situation) -> dict[str, Any] | None:
     """The field etcd.external of the cluster's kubeadm-config."""
     living = situation.request.cluster
-    configuration = yaml.safe_load(living["documents"]["cluster"] or "") if living else None
+    text = (living["documents"]["cluster"] or "") if living else ""
+    # Many checks ask, and parsing is slow.
+    configuration = yaml.safe_load(text) if "external" in text else None
     external: dict[str, Any] | None = ((configuration or {}).get("etcd") or {}).get("external")
     return external
 
