@@ -49,7 +49,7 @@ history:
 check: check-tools ## Run ruff, shellcheck, mypy and the quick unit tests (needs only Python and make)
 	tests/run_linters
 	mypy
-	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal -m "not plays"
+	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal -m "not slow"
 
 test: setup-upgrade ## Run the linters, the unit tests and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster

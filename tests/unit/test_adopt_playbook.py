@@ -14,7 +14,7 @@ import yaml
 from builders.ansible_programs import run_in
 from builders.machines import FIXTURES
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 SSH = r"""
 import json, re, sys

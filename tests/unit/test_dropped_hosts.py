@@ -14,7 +14,7 @@ import yaml
 from builders.ansible_programs import CONFIGURATION, run_in
 from builders.task_files import plays_of
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[2]
 PLAN = {

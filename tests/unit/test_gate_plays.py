@@ -18,7 +18,7 @@ from builders.ansible_programs import CONFIGURATION, run_without_modules
 from builders.cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
 from builders.task_files import ROOT, read
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 # The file answer.MODULE.N is the answer to the N-th call of that module. An empty one is a lost connection.
 SSH = r"""#!/bin/sh

@@ -38,7 +38,7 @@ def assert_reported(done: Run, lost: list[int], lease: str = "marked") -> None:
     assert [number for number in [0, *lost] if f"n{number}: " in last] == lost and "Connection reset by peer" in last, done.output
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once(tmp_path: Path) -> None:
     """Above all the virtual IP stays where it is after a drain that was not seen to end."""
     lost, enter = [1, 2, 3, 5, 6, 8, 9], [*ENTER[:5], "api_server_answers", *ENTER[5:]]
@@ -48,21 +48,21 @@ def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once
     assert_reported(done, lost)
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_a_node_is_not_reset_unless_its_pods_were_seen_elsewhere(tmp_path: Path) -> None:
     number = len(ENTER) + 1
     done = run(tmp_path, [visits("remove_node")], inventory([number], enters=True))
     assert done.calls[str(number)] == [*ENTER, "node_drain:moved"], done.output
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_none_cordoned(tmp_path: Path) -> None:
     done = run(tmp_path, [visits("etcd_defragment"), END], inventory([2, 4], returns=True))
     assert done.calls["2"] == ["_procedure_lease", "etcd_defragment"] and done.calls["4"] == ["_procedure_lease", "etcd_defragment", *LEAVE], done.output
     assert_reported(done, [2, 4])
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("procedure", "number", "module"),
     [
@@ -78,7 +78,7 @@ def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Pa
     assert_reported(done, [number])
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("playbook", "name", "module"),
     [
@@ -98,7 +98,7 @@ def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_leas
     assert_reported(done, [1], "marked" if playbook == "rotate_encryption_key.yml" else "free")
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_a_failed_download_names_the_node_that_an_earlier_run_left_cordoned(tmp_path: Path) -> None:
     """n3 was cordoned by its owner."""
     shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
@@ -111,7 +111,7 @@ def test_a_failed_download_names_the_node_that_an_earlier_run_left_cordoned(tmp_
     assert done.code != 0 and "n4: still cordoned" in last and "quorum.kubeadm.reboot --limit n4`" in last and "n3" not in last, done.output
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_path: Path) -> None:
     shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
     playbook = "tasks/upgrade/one_version.yml"
@@ -121,7 +121,7 @@ def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_pat
     assert of_packages == ["apt_source", "_apt_packages", "_apt_packages", "_apt_packages:latest", "apt_source", "_apt_packages"], done.output
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: Path) -> None:
     """In a user's play that ignores unreachable hosts. Without proxies, the task after the lost one loops over nothing."""
     enter = {"ansible.builtin.include_role": {"name": "quorum.kubeadm.node_maintenance", "tasks_from": "enter"}}

@@ -12,7 +12,7 @@ import yaml
 
 from builders.ansible_programs import run_in
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 # Closing takes two seconds, and the proxy `idle` has no connections.
 SSH = r"""#!/bin/sh

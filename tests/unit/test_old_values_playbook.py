@@ -15,7 +15,7 @@ import yaml
 from builders import lost_connections as stubs
 from builders.task_files import ROOT
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 PLAYBOOK = "rotate_encryption_key.yml"
 PLAIN = {"secrets": [{"kind": "identity", "name": "", "mark": ""}]}

@@ -12,7 +12,7 @@ from builders.ansible_programs import run_without_modules
 from builders.cluster_plan import plan
 from builders.task_files import ROOT
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 MANIFEST = str(ROOT / "molecule/calico/files/calico.yaml")
 WORKLOADS = [{"kind": "DaemonSet", "namespace": "kube-system", "name": "calico-node"}]

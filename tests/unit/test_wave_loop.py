@@ -13,7 +13,7 @@ import yaml
 from builders.ansible_programs import CONFIGURATION, run_without_modules
 from builders.lost_connections import FIRST, inventory
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
 SSH = r"""#!/bin/sh

@@ -15,7 +15,7 @@ from builders.cluster_plan import CLUSTER, INPUTS, SIX, living, plan
 from builders.host_differences import EL, member
 from builders.task_files import ROOT, read
 
-pytestmark = pytest.mark.plays
+pytestmark = pytest.mark.slow
 
 # Reports the modules that the host is asked about. A firewall is as it should be on all hosts but cp3.
 LISTING = """

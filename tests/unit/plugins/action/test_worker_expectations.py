@@ -46,7 +46,7 @@ CASES = {
 }
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES)
 def test_the_same_as_for_each_by_itself(tmp_path, case):
     inputs, own, system, is_alike = CASES[case]

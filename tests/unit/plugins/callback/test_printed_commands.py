@@ -175,7 +175,7 @@ def test_every_command_in_the_source_is_one_that_its_playbook_accepts():
         assert set(re.findall(r" (--?[a-z]+)", options)) <= {"-e", "-i", "--limit", "--check"}, (playbook, options)
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 @pytest.mark.interfaces
 @pytest.mark.parametrize(("playbook", "callback"), [("quorum.kubeadm.snapshot", "default"), (str(ROOT / "site.yml"), "quorum.kubeadm.terminal")])
 def test_the_command_of_a_refusal_runs_in_a_shell(tmp_path, playbook, callback):

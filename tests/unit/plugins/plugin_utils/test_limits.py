@@ -108,6 +108,7 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", RUNS)
 def test_ansible_playbook_refuses_before_it_expands(name: str, tmp_path: Path) -> None:
     files, arguments, lines = RUNS[name]

@@ -287,6 +287,7 @@ def test_a_killed_restore_that_has_only_borrowed_the_lease_begins_again():
     assert not restore_plan.is_restored({"lease": {**LEASE, "procedure": "restore", "borrower": "restore"}})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("lost", "machine"), [("", "dead"), ("cp2", "dead"), ("cp2", "blank"), ("w1", "dead"), ("w1", "blank")])
 @pytest.mark.parametrize("state", STATES, ids=lambda state: state.title)
 def test_the_printed_commands_lead_to_a_healthy_cluster(state, lost, machine):

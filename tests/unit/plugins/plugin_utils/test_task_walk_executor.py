@@ -138,7 +138,7 @@ def calls_of_site(tmp_path_factory):
     return calls_of(directory, plays, hosts, {"haproxy_maxconn": 1234})
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 @pytest.mark.parametrize("endpoint_type", ENDPOINT_TYPES)
 def test_the_task_files_of_site(site, endpoint_type):
     for host in CLUSTERS[endpoint_type][1]:
@@ -150,7 +150,7 @@ def test_the_task_files_of_site(site, endpoint_type):
             assert site[host]["shared"] == executed
 
 
-@pytest.mark.plays
+@pytest.mark.slow
 def test_a_control_plane_behind_a_load_balancer_gets_a_reporter_and_its_services_know_the_balancer(site):
     control_plane, worker = (str(site[host]["executed"]) for host in ("cp3", "w2"))
     for text in ("/api-health 0.0.0.0 16445 6443 2381 97 2000 ", "QUORUM_BALANCER=198.18.64.10 16443 180", "TimeoutStopSec=360s", '"wait": 180'):
