@@ -10,9 +10,9 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import UNLIMITED, UNLIMITED_ROUND
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import check_targets, rounds_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.failover import Timings
 
 DOCUMENTATION = r"""
 name: _drill_rounds
@@ -45,6 +45,9 @@ options:
     description: The inventory name of the worker that the faults of a worker hit. Empty for the last one.
     type: str
     default: ""
+  timings:
+    description: The timings that the report will get. It fails for an unknown name, so that no fault is injected in vain.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -53,14 +56,21 @@ EXAMPLES = r"""
 
 
 def drill_rounds(
-    faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True, alerts: bool = False, nodes: Mapping[str, Any] | None = None, worker: str = ""
+    faults: Sequence[str],
+    repeats: int = 1,
+    stacked_etcd: bool = True,
+    alerts: bool = False,
+    nodes: Mapping[str, Any] | None = None,
+    worker: str = "",
+    timings: Mapping[str, Any] | None = None,
 ) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
     try:
+        Timings.of(timings or {})
         rounds = rounds_of(faults, int(repeats), stacked_etcd)
         if nodes:
             check_targets(faults, nodes, worker)
-    except RefusedValue as error:
+    except ValueError as error:
         raise AnsibleFilterError(str(error)) from error
     if alerts and (1, UNLIMITED) in rounds:
         rounds.append((UNLIMITED_ROUND, UNLIMITED))

@@ -33,7 +33,7 @@ BOOT = (
 PAUSE = 0.05
 # Beyond its own bound, by which it should have ended.
 GRACE = 60
-# What the modules take that start a client of the endpoint: the documentation fragment `drill.client`.
+# What the modules take that start a client of the endpoint.
 CLIENT_ARGUMENTS: dict[str, dict[str, Any]] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "address": {"type": "str"},

@@ -1,7 +1,7 @@
 ---
 __drill_rounds: >-
   {{ drill_faults | quorum.kubeadm._drill_rounds(drill_repeats, drill_stacked_etcd, drill_prometheus | default('') | length > 0,
-                                                drill_nodes | default({}), drill_worker | default('')) }}
+                                                drill_nodes | default({}), drill_worker | default(''), drill_timings) }}
 __drill_control_planes: "{{ drill_nodes | dict2items | selectattr('value.control_plane') | map(attribute='key') }}"
 __drill_addresses: "{{ dict(drill_proxies.values() | map(attribute='address') | zip(drill_proxies.keys())) }}"
 

@@ -154,3 +154,9 @@ def test_a_round_waits_for_the_dns_pod_of_a_node_that_has_returned(monkeypatch):
     cluster.pods = [{**ready, "status": {"phase": "Running"}}]
     monkeypatch.setattr("time.sleep", lambda _seconds: cluster.pods[0].update(ready))
     assert workloads.baseline(cluster, ["w2"], [])["lost_dns"]
+
+
+def test_an_unknown_timing_is_refused_before_the_first_round():
+    assert drill_rounds(["haproxy_killed"], timings={"advertisement": 100}) == [(1, "haproxy_killed")]
+    with pytest.raises(AnsibleFilterError, match="advert;"):
+        drill_rounds(["haproxy_killed"], timings={"advert": 100})
