@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import replace
 from datetime import datetime, timezone
 from unittest.mock import MagicMock
@@ -231,8 +232,8 @@ def test_a_repair_from_another_controller_locks_others_out():
 
 
 def test_a_living_repair_locks_others_out_without_the_lease():
-    assert "repair is running" in problems(**world(cp2={"lock": this_run(process=1).name}))[0]
-    assert problems(**world(cp2={"lock": this_run(process=1)._replace(started="earlier").name})) == []
+    assert "repair is running" in problems(**world(cp2={"lock": this_run(process=os.getpid()).name}))[0]
+    assert problems(**world(cp2={"lock": this_run(process=os.getpid())._replace(started="earlier").name})) == []
 
 
 @pytest.mark.parametrize(
