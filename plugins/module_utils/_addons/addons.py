@@ -23,6 +23,8 @@ LISTING = ("get", "daemonsets,deployments,pods", "--namespace=kube-system", f"--
 STABLE, LONGEST_CRASH = 10, 50
 # Seconds for which pods that have no node yet are waited for on new nodes. They may never get one, as without a cloud controller manager.
 SCHEDULING = 60
+# Seconds. A pod that has had no sandbox for longer is started sooner by a replacement.
+BACKED_OFF = 30
 PAUSE = 2.0
 SHOWN_PODS, SHOWN_LINES = 3, 10
 
@@ -75,6 +77,21 @@ def has_just_started(pod: KubernetesObject, first_seen: dict[tuple[str, str], fl
     return False
 
 
+def _replace_backed_off(kubectl: Kubectl, pods: Sequence[KubernetesObject], now: float) -> None:
+    """The pods of NODE_DNS get to a node before its network. Until then their ConfigMap does not mount, and the kubelet's pause doubles, up to 2 minutes."""
+    names = [
+        f"pod/{pod['metadata']['name']}"
+        for pod in pods
+        if NODE_DNS_LABEL in pod["metadata"]["labels"]
+        and pod["status"].get("phase") == "Pending"
+        and any((one["type"], one["status"]) == ("PodReadyToStartContainers", "False") for one in pod["status"].get("conditions", []))
+        and now - epoch_seconds(pod["metadata"]["creationTimestamp"]) > BACKED_OFF
+    ]
+    if names:
+        # Nothing runs in them. If this fails, they only start later.
+        kubectl.attempt("delete", *names, "--namespace=kube-system", "--force", "--wait=false", seconds=LATE)
+
+
 def wait(kubectl: Kubectl, scope: Scope, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.time) -> list[KubernetesObject]:
     """Return the pods that do not run at the deadline. A healthy cluster costs one request."""
     timeout = kubectl.deadline.seconds
@@ -83,11 +100,15 @@ def wait(kubectl: Kubectl, scope: Scope, sleep: Callable[[float], None] = time.s
     overtime = kubectl.deadline.anew(timeout + STABLE + LONGEST_CRASH)
     first_seen: dict[tuple[str, str], float] = {}
     failing: list[KubernetesObject] = []
+    replaces = scope.new_nodes and scope.pod_network
     for _attempt in attempts(overtime, PAUSE, sleep, eager=True):
         documents = kubectl.within(max(timeout, LATE)).objects(*LISTING)
         pods = [pod for pod in scheduled_pods(documents) if pod["spec"]["nodeName"] in scope.nodes]
         failing = [pod for pod in pods if not is_ready(pod) and (_addon(pod) == PROXY or scope.pod_network or crashed([pod]))]
         starting = [pod for pod in pods if has_just_started(pod, first_seen, clock())]
+        if replaces:
+            _replace_backed_off(kubectl, failing, clock())
+            replaces = False
         if failing and not kubectl.deadline.left:
             break
         if not (failing or starting or (scheduling.left and is_unscheduled(documents, scope))):

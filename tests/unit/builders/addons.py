@@ -38,6 +38,7 @@ class Cluster:
 
     def __init__(self, *states, age=3600):
         self.states, self.began, self.waited = list(states), STARTED + age, 0.0
+        self.deleted = []
         self.kubectl = Kubectl("admin.conf", Deadline(300, self.clock), self.run, self.sleep)
 
     def clock(self):
@@ -47,6 +48,9 @@ class Cluster:
         self.waited += seconds
 
     def run(self, argv, _stdin, _seconds):
+        if "delete" in argv:
+            self.deleted += [word for word in argv if word.startswith("pod/")]
+            return Result(0, "", "")
         if "logs" in argv:
             return Result(0, LOG, "")
         return Result(0, json.dumps({"kind": "List", "items": self.states.pop(0) if self.states[1:] else self.states[0]}), "")

@@ -59,3 +59,28 @@ def test_on_new_nodes_pods_without_a_node_are_waited_for():
     assert Cluster(WORKLOADS, [*WORKLOADS, PROXY], [*WORKLOADS, PROXY, crashing("kube-dns")]).wait(new_nodes=True)
     never = Cluster([*WORKLOADS, PROXY])
     assert (never.wait(new_nodes=True), never.waited) == ([], addons.SCHEDULING)
+
+
+def pending_dns(sandbox="False", label=addons.NODE_DNS_LABEL, node="cp1"):
+    made = pod("kube-dns", node, ready=False, state={"waiting": {"reason": "ContainerCreating"}}, lastState={})
+    made["metadata"].update(creationTimestamp="2026-11-23T15:35:16Z", labels={"k8s-app": "kube-dns", label: "node"})
+    made["status"].update(phase="Pending", conditions=[{"type": "PodReadyToStartContainers", "status": sandbox}])
+    return made
+
+
+@pytest.mark.parametrize(
+    ("waiting", "age", "options", "deleted"),
+    [
+        (pending_dns(), 80, {"new_nodes": True}, ["pod/kube-dns-cp1"]),
+        (pending_dns(), 5, {"new_nodes": True}, []),
+        (pending_dns(sandbox="True"), 80, {"new_nodes": True}, []),
+        (pending_dns(label="the-owners"), 80, {"new_nodes": True}, []),
+        (pending_dns(node="down"), 80, {"new_nodes": True}, []),
+        (pending_dns(), 80, {"new_nodes": True, "pod_network": False}, []),
+        (pending_dns(), 80, {}, []),
+    ],
+    ids=["older than the pod network", "new", "pulls its image", "not ours", "a node left out", "no pod network", "no node joined"],
+)
+def test_a_pod_of_the_daemon_set_that_the_kubelet_has_backed_off_from_is_replaced_once(waiting, age, options, deleted):
+    cluster = Cluster([PROXY, waiting], [PROXY, waiting], [PROXY, pod("kube-dns")], age=age)
+    assert (cluster.wait(**options), cluster.deleted) == ([], deleted)
