@@ -37,7 +37,8 @@ class ActionModule(HostAction):
     def _ask(self, asked: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run node_info; a host that does not answer is no failure, which Ansible would print for each: the plan says it, of all of them at once."""
         try:
-            told: dict[str, Any] = self._execute_module(module_name=MODULE, module_args=asked, task_vars=task_vars)
+            # A copy, since Ansible adds its own arguments.
+            told: dict[str, Any] = self._execute_module(module_name=MODULE, module_args=dict(asked), task_vars=task_vars)
         except AnsibleError as error:
             return {"changed": False, "problem": diagnosed(str(error), self._exit_status)}
         return {"changed": False, "problem": diagnosed(said(told), self._exit_status)} if told.get("failed") else told

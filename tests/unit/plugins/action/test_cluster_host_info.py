@@ -88,3 +88,13 @@ def test_a_dead_host_is_a_fact_also_where_a_strategy_replaces_execute_module() -
     dead = MagicMock(side_effect=AnsibleConnectionFailure("Connection timed out"))
     answer = run_action(look_action, {}, {}, _execute_module=dead, _low_level_execute_command=dead)
     assert answer["problem"] == "Connection timed out"
+
+
+def test_a_host_is_read_once_although_ansible_adds_to_the_arguments():
+    def execute(module_name, module_args, task_vars):
+        module_args["_ansible_check_mode"] = False
+        return {"node": {"clock": time.time()}}
+
+    reading = MagicMock(side_effect=execute)
+    run_action(look_action, {}, {"inventory_hostname": "cp1", "procedure": "site"}, _execute_module=reading)
+    assert reading.call_count == 1
