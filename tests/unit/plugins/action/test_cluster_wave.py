@@ -31,7 +31,7 @@ def choose(*, limit=3, allowed=None, drains=True, **words):
 @pytest.mark.parametrize("drains", [True, False])
 def test_it_asks_by_the_names_of_nodes_and_within_stop_after(drains):
     result, asked = choose(allowed=2, drains=drains, skip_drain=not drains)
-    assert asked == [{"nodes": ["node1", "node2", "node3"], "later": ["node4"], "out": [], "limit": 2, "drain": drains}]
+    assert asked == [{"wave_info": {"nodes": ["node1", "node2", "node3"], "later": ["node4"], "out": [], "limit": 2, "drain": drains}}]
     assert (result["hosts"], result["nodes"]) == (["w1", "w3"], ["node1", "node3"])
 
 
