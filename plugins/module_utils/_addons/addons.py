@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import LATE, crashed, pod_troubles
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, epoch_seconds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, condition, epoch_seconds
 
 PROXY, DNS = "kube-proxy", "kube-dns"
 # With DNS on every node: the DaemonSet, the label that only its pods have, and the annotation in which the Service keeps its earlier trafficDistribution.
@@ -84,7 +84,7 @@ def _replace_backed_off(kubectl: Kubectl, pods: Sequence[KubernetesObject], now:
         for pod in pods
         if NODE_DNS_LABEL in pod["metadata"]["labels"]
         and pod["status"].get("phase") == "Pending"
-        and any((one["type"], one["status"]) == ("PodReadyToStartContainers", "False") for one in pod["status"].get("conditions", []))
+        and condition(pod, "PodReadyToStartContainers").get("status") == "False"
         and now - epoch_seconds(pod["metadata"]["creationTimestamp"]) > BACKED_OFF
     ]
     if names:
