@@ -9,12 +9,12 @@ breaking_changes:
     **To give an existing or adopted cluster the new defaults, run ``site``, then ``reconfigure`` without ``--limit``, then ``rotate_encryption_key``.**
     The inventory needs no edit. ``site`` installs timers and services. ``reconfigure`` restarts the control planes and kubelets one at a time,
     and replaces the pods of kube-proxy and calico-node. The last step encrypts the Secrets. Until then, other playbooks keep what the cluster has.
-    Behind an HAProxy that the collection does not manage, requests fail for some seconds at each restart, unless you run ``change_endpoint`` first.
   - >-
     To keep a setting off, write ``false`` for ``cluster_kubelet_serving_certificates``, ``cluster_dns_on_every_node``, ``cluster_orderly_shutdown`` or
     ``cluster_reserve_resources``, and ``0`` for ``cluster_node_loss_budget``, where ``null`` now means the default.
     Removing ``cluster_pods_use_endpoint`` keeps what the cluster has; write ``false`` to turn it off.
 minor_changes:
+  - Rolling procedures drain an API server in your own HAProxy, if that is a service on hosts of the cluster with a ``stats socket`` of ``level admin``.
   - >-
     ``change_endpoint`` no longer refuses a new endpoint that pods cannot use, unless ``cluster_pods_use_endpoint`` is ``true``.
     It lists the API servers in the Service ``kubernetes`` instead.

@@ -432,6 +432,12 @@ node:
       type: list
       elements: str
       sample: [haproxy.service, keepalived.service]
+    foreign_proxy:
+      description: The admin C(socket) of an HAProxy that someone else has configured here, and the C(servers) that can be drained in it.
+      returned: if it answers
+      type: dict
+      sample: {socket: /run/haproxy/admin.sock, servers: ["192.0.2.11:6443", "192.0.2.12:6443"]}
+      version_added: 0.25.0
     proxy_authorities:
       description: The CAs of the API servers that the HAProxy of P(quorum.kubeadm.haproxy#role) trusts, PEM.
       returned: if there are any
@@ -623,6 +629,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.stored_objects import has_plain_secret
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.address_movers import read_movers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import read_endpoint_use, read_old_endpoint
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.foreign_proxy import read_foreign_proxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_facts import read_forwarder
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_rules import has_rules
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.health_requests import is_reporter_asked
@@ -952,6 +959,7 @@ def node(
         "packages_interrupted": is_interrupted(root),
         "firewall": firewall.left(root),
         "own_proxies": own_proxies(root),
+        **({"foreign_proxy": foreign} if (foreign := read_foreign_proxy(root)) else {}),
         **({"reporter_asked": True} if is_reporter_asked(root) else {}),
         **({"proxy_authorities": trusted} if (trusted := text_if_readable(root / "etc/haproxy/kubernetes-ca.crt")) else {}),
         **({"forwarder": forwarder, "forwarder_rules": has_rules(runner)} if (forwarder := read_forwarder(root)) else {}),

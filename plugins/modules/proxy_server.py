@@ -18,7 +18,9 @@ description:
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   name:
-    description: The server's name in HAProxy's configuration. One that HAProxy does not have has nothing to be taken out of.
+    description:
+      - The server's name in HAProxy's configuration. One that HAProxy does not have has nothing to be taken out of.
+      - Or its address and port, such as V(192.0.2.12:6443). That leaves out a server that is disabled, has no weight, or is alone in its backend.
     type: str
     required: true
   state:

@@ -22,6 +22,8 @@
     node_maintenance_wave: "{{ wave_nodes | default([]) }}"
     node_maintenance_run: "{{ plan.lease.run }}"
     node_maintenance_proxies: "{{ visit.proxies }}"
+    node_maintenance_proxy_sockets: "{{ visit.sockets | default({}) }}"
+    node_maintenance_backend: "{{ visit.backend | default('') }}"
     node_maintenance_forwarders: "{{ visit.forwarders | default([]) }}"
     node_maintenance_api_balancer: "{{ visit.balancer | default({}) }}"
     node_maintenance_address: "{{ visit.address }}"

@@ -18,6 +18,7 @@ PAUSE = 0.1
 # Seconds for which a HAProxy may be silent: it may just be starting after a boot, or reloading.
 RELOADING = 30.0
 LIVING = "living_api_servers"
+SHOW_SERVERS = "show stat -1 4 -1"
 
 
 class Server(NamedTuple):
@@ -26,6 +27,7 @@ class Server(NamedTuple):
     backend: str
     status: str
     sessions: int
+    name: str = ""
 
     @property
     def drained(self) -> bool:
@@ -38,10 +40,20 @@ class Server(NamedTuple):
         return self.status.startswith(("UP", "no check"))
 
 
+def _rows(statistics: str) -> list[dict[str, str]]:
+    return list(csv.DictReader(statistics.removeprefix("# ").splitlines()))
+
+
+def replaceable(statistics: str) -> list[dict[str, str]]:
+    """Return the servers that have another one in their backend. One that its owner has disabled, or given no weight, is neither drained nor enabled."""
+    used = [row for row in _rows(statistics) if row.get("addr") and not row["status"].startswith("MAINT") and row.get("uweight") != "0"]
+    return [row for row in used if any(other["pxname"] == row["pxname"] and other["addr"] != row["addr"] for other in used)]
+
+
 def servers(statistics: str, name: str) -> list[Server]:
-    """Return what C(show stat) says of the server of this name, once for each backend that has it."""
-    rows = csv.DictReader(statistics.removeprefix("# ").splitlines())
-    return [Server(row["pxname"], row["status"], int(row["scur"] or 0)) for row in rows if row["svname"] == name]
+    """Return what C(show stat) says of the server of this name, or at this address and port, once for each backend that has it."""
+    rows = [row for row in _rows(statistics) if row["svname"] == name] or [row for row in replaceable(statistics) if row["addr"] == name]
+    return [Server(row["pxname"], row["status"], int(row["scur"] or 0), row["svname"]) for row in rows]
 
 
 def patient(ask: Ask, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> Ask:
@@ -62,7 +74,7 @@ def patient(ask: Ask, sleep: Callable[[float], None] = time.sleep, clock: Callab
 def look(ask: Ask, name: str) -> list[Server]:
     """Ask HAProxy for the server; raise Refused when it does not answer."""
     try:
-        return servers(ask("show stat -1 4 -1"), name)
+        return servers(ask(SHOW_SERVERS), name)
     except (OSError, KeyError, ValueError) as error:
         raise Refused(f"HAProxy does not report the state of {name}: {error}") from None
 
@@ -80,7 +92,7 @@ def tell(ask: Ask, command: str) -> None:
 def divert(ask: Ask, name: str) -> int:
     """Give the server no new connections; return how many it still has."""
     for server in look(ask, name):
-        tell(ask, f"set server {server.backend}/{name} state drain")
+        tell(ask, f"set server {server.backend}/{server.name} state drain")
     return sum(server.sessions for server in look(ask, name))
 
 
@@ -90,14 +102,14 @@ def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] =
     wait_until(lambda: not any(server.sessions for server in look(ask, name)), Deadline(patience, clock), PAUSE, sleep)
     left = [server for server in look(ask, name) if server.sessions]
     for server in left:
-        tell(ask, f"shutdown sessions server {server.backend}/{name}")
+        tell(ask, f"shutdown sessions server {server.backend}/{server.name}")
     return sum(server.sessions for server in left)
 
 
 def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> None:
     """Give the server connections again, and wait until HAProxy finds it well; raise Refused when that takes longer."""
     for server in look(ask, name):
-        tell(ask, f"set server {server.backend}/{name} state ready")
+        tell(ask, f"set server {server.backend}/{server.name} state ready")
     down = last_problem(lambda: [server for server in look(ask, name) if not server.up], Deadline(patience, clock), PAUSE, sleep)
     if not down:
         return

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import foreign_proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_plan import balancer_watch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.visits import forwarders
@@ -41,6 +42,8 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
+    if turned_away and ready and (sockets := foreign_proxies.sockets(host, situation)):
+        visit.update({"proxies": list(sockets), "sockets": sockets, "backend": foreign_proxies.backend(host)})
     if turned_away and ready and asks_reporters(situation) and runs_reporter(host):
         visit["balancer"] = balancer_watch(host, situation.hosts[ready[0]], situation)
     return visit

@@ -169,6 +169,10 @@ class PlannedVisit(TypedDict):
     """It is not drained, although other nodes are."""
     forwarders: NotRequired[list[str]]
     """The proxies that forward no ports to it meanwhile."""
+    backend: NotRequired[str]
+    """The address and port of its API server, if the proxies are someone else's, who has chosen the servers' names."""
+    sockets: NotRequired[dict[str, str]]
+    """The runtime sockets of such proxies."""
     balancer: NotRequired[dict[str, Any]]
     """The load balancer that it leaves meanwhile, and the host that watches that."""
 

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.share
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import EncryptionAtRest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.address_movers import Mover
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.change.facts import EndpointUse, OldEndpoint
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.foreign_proxy import ForeignProxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarding.forwarder_facts import Forwarder
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import EtcdFacts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
@@ -128,6 +129,7 @@ class Node(Membership):
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
     own_proxies: list[str]
+    foreign_proxy: NotRequired[ForeignProxy]
     reporter_asked: NotRequired[bool]
     proxy_authorities: NotRequired[str]
     forwarder: NotRequired[Forwarder]

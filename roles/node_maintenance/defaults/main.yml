@@ -21,6 +21,7 @@ node_maintenance_timeout: 300
 node_maintenance_run: by hand
 
 node_maintenance_proxies: []
+node_maintenance_proxy_sockets: {}
 node_maintenance_backend: ""
 node_maintenance_patience: 3
 node_maintenance_api_balancer: {}

@@ -88,12 +88,16 @@ argument_specs:
         type: str
         default: by hand
       node_maintenance_proxies:
-        description: The hosts with an HAProxy of the role P(quorum.kubeadm.haproxy#role), by their names in the inventory.
+        description: The hosts with an HAProxy in front of the API servers, by their names in the inventory.
         type: list
         elements: str
         default: []
+      node_maintenance_proxy_sockets:
+        description: By host, the admin socket of an HAProxy that the role P(quorum.kubeadm.haproxy#role) has not configured.
+        type: dict
+        default: {}
       node_maintenance_backend:
-        description: The name of the node's API server in HAProxy. By default, the node's name.
+        description: The name of the node's API server in HAProxy, or its address and port. By default, the node's name.
         type: str
         default: ""
       node_maintenance_patience:

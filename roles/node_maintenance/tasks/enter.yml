@@ -65,6 +65,7 @@
     - name: Enter | Drain the API server in HAProxy
       quorum.kubeadm.proxy_server:
         name: "{{ __node_maintenance_backend }}"
+        socket: "{{ node_maintenance_proxy_sockets[item] | default(omit) }}"
         state: draining
       delegate_to: "{{ item }}"
       become: true
@@ -98,6 +99,7 @@
     - name: Enter | Close the remaining connections to the API server
       quorum.kubeadm.proxy_server:
         name: "{{ __node_maintenance_backend }}"
+        socket: "{{ node_maintenance_proxy_sockets[item] | default(omit) }}"
         state: drained
         patience: "{{ [0, __node_maintenance_deadline - now().timestamp()] | max }}"
       delegate_to: "{{ item }}"

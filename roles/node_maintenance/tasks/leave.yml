@@ -18,6 +18,7 @@
 - name: Leave | Enable the API server in HAProxy
   quorum.kubeadm.proxy_server:
     name: "{{ __node_maintenance_backend }}"
+    socket: "{{ node_maintenance_proxy_sockets[item] | default(omit) }}"
     state: ready
   delegate_to: "{{ item }}"
   become: true

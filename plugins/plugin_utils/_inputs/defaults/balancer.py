@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_HEALTH, REPORTER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import foreign_proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_checks import BALANCER_TEST
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.protection import Protection, off, on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
@@ -84,6 +85,8 @@ def protections(situation: Situation) -> Iterator[Protection]:
         return
     if situation.inputs.balancer_has_reporters and _is_seen_asking(situation):
         yield on(NAME, "a control plane leaves the load balancer before maintenance")
+    elif situation.inputs.balancer_check != "reporter" and foreign_proxies.drain_all(situation):
+        yield on(NAME, "a control plane is drained in your HAProxy before maintenance")
     elif situation.course.initialise and situation.inputs.balancer_has_reporters:
         # Nothing is known before the test of the load balancer, which says it.
         return

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import foreign_proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.balancer import asks_reporters, what_to_change
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
@@ -55,7 +56,7 @@ def warn_of_balancer(situation: Situation) -> list[str]:
     """An API server cannot fail /readyz before its etcd member restarts, or before a new kubelet stops it."""
     undrained = situation.endpoint_type.balanced and not asks_reporters(situation) and len(situation.control_planes) > 1
     upgraded = situation.upgrade["nodes"] if situation.upgrade else {}
-    if not undrained or not any(host.host in upgraded for host in situation.control_planes):
+    if not undrained or foreign_proxies.drain_all(situation) or not any(host.host in upgraded for host in situation.control_planes):
         return []
     return [
         "Requests to the API can fail, because the load balancer notices only afterwards that a control plane restarts. "

@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxied_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover as moving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.foreign_proxy import read_foreign_proxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.steps import address_handover
 
 RunModule = Callable[..., dict[str, Any]]
@@ -120,6 +121,29 @@ def test_a_server_is_drained_by_haproxys_socket(tmp_path: Path, run_module: RunM
     assert not run_module("proxy_server", name="cp2", **arguments)["changed"]
     assert "set server api_servers/cp2 state drain" in said
     assert run_module("proxy_server", name="cp2", state="drained", socket=str(tmp_path / "nothing"))["failed"]
+
+
+@pytest.mark.needs("linux")
+def test_a_server_of_the_owners_haproxy_is_found_by_its_address(tmp_path, run_module):
+    said = []
+    serve(tmp_path / "admin", said)
+    configuration = tmp_path / "etc/haproxy/haproxy.cfg"
+    configuration.parent.mkdir(parents=True)
+    configuration.write_text("global\n  stats socket /admin level user # level admin\n  stats socket /gone level admin\n")
+    assert read_foreign_proxy(tmp_path) is None
+    configuration.write_text("global\n  stats socket /gone level admin\n\tstats socket /admin mode 660 level admin\n")
+    assert read_foreign_proxy(tmp_path) == {"socket": "/admin", "servers": [f"198.18.64.{last}:6443" for last in (11, 12, 13)]}
+    assert run_module("proxy_server", name="198.18.64.11:6443", state="draining", socket=str(tmp_path / "admin"))["changed"]
+    assert "set server api_servers/cp1 state drain" in said
+
+
+@pytest.mark.parametrize(
+    ("rows", "found"),
+    [("UP,1 UP,1", ["a"]), ("DRAIN,1 DOWN,1", ["a"]), ("UP,1", []), ("MAINT,1 UP,1 UP,1", []), ("DRAIN,0 UP,1 UP,1", []), ("UP,1 MAINT,1", [])],
+)
+def test_an_address_finds_no_server_that_is_alone_or_that_the_owner_has_taken_out(rows, found):
+    lines = [f"api,{name},0,{name}:1,{row}" for name, row in zip("abc", rows.split(), strict=False)]
+    assert [server.name for server in proxied_server.servers("\n".join(["# pxname,svname,scur,addr,status,uweight", *lines]), "a:1")] == found
 
 
 def test_forwarded_connections_end_before_the_address_moves(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -91,3 +91,24 @@ def test_a_control_plane_without_a_reporter_is_named():
 @pytest.mark.parametrize(("inputs", "warned"), [({"cluster_balancer_check": "reporter"}, True), (REPORTER, False)])
 def test_the_input_needs_a_load_balancer(inputs, warned):
     assert any("cluster_balancer_check" in text for text in plan(inputs=inputs)["warnings"]) is warned
+
+
+def behind_own_haproxy(port=16443, servers=CONTROL_PLANES):
+    addresses = [f"{rebooting(BALANCED)['nodes'][host]['address']}:6443" for host in servers]
+    found = found_with({"port": port, "process": "haproxy", "address": "0.0.0.0"})
+    return rebooting(BALANCED, found=found | {host: {**found[host], "foreign_proxy": {"socket": f"/{host}", "servers": addresses}} for host in ("cp1", "cp3")})
+
+
+def test_an_api_server_is_drained_in_the_owners_haproxy():
+    made = behind_own_haproxy()
+    visit = made["visits"]["cp2"]
+    assert (visit["proxies"], visit["sockets"], visit["backend"]) == (["cp1", "cp3"], {"cp1": "/cp1", "cp3": "/cp3"}, f"{made['nodes']['cp2']['address']}:6443")
+    assert made["visits"]["w1"]["proxies"] == []
+    assert [is_on for is_on, _text in protection(made)] == [True]
+
+
+@pytest.mark.parametrize("differs", [{"port": 443}, {"servers": ("cp1", "cp3")}])
+def test_a_haproxy_that_is_not_the_endpoint_of_a_control_plane_is_left_alone(differs):
+    made = behind_own_haproxy(**differs)
+    assert made["visits"]["cp2"]["proxies"] == []
+    assert [is_on for is_on, _text in protection(made)] == [False]
