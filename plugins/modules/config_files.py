@@ -66,6 +66,12 @@ options:
     type: list
     elements: str
     default: []
+  run_units:
+    description: Like O(restart_units), and also started and enabled. For units that need nothing besides these files.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.25.0
 """
 
 EXAMPLES = r"""
@@ -138,7 +144,7 @@ from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment, run  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, take_in_or_back  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, start, take_in_or_back  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up, in_memory  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
 
@@ -187,17 +193,19 @@ def main() -> None:
             "directories": {"type": "list", "elements": "path", "default": []},
             "reload_units": {"type": "list", "elements": "str", "default": []},
             "restart_units": {"type": "list", "elements": "str", "default": []},
+            "run_units": {"type": "list", "elements": "str", "default": []},
             "units": {"type": "list", "elements": "str", "default": []},
             "boot_units": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,
     )
     files: dict[str, Any] = {file["path"]: file for file in module.params["files"]}
-    reload, restart = module.params["reload_units"], module.params["restart_units"]
+    reload, restart = module.params["reload_units"], [*module.params["restart_units"], *module.params["run_units"]]
     try:
         units = look_at_units(run, [*reload, *restart], list(files))
         inspected = look_at_units(run, module.params["units"], list(files))
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
+        stopped = [unit for unit in module.params["run_units"] if unit in units.missing + units.idle]
         directories = [path for path in module.params["directories"] if not os.path.isdir(path)]
         pending = unwritten(TextFile(path, content_of(file), mode_of(file)) for path, file in files.items())
         backups = back_up(module, (text for text, _found in pending))
@@ -214,12 +222,13 @@ def main() -> None:
             if pending or directories or units.stale:
                 take_in_or_back(run, units, reload, restart, put_back)
             enable(run, module.params["boot_units"], disabled, bool(pending))
+            start(run, stopped)
     except ValueError as error:
         module.fail_json(msg=str(error))
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     module.exit_json(
-        changed=bool(pending or directories or units.stale or inspected.stale or disabled),
+        changed=bool(pending or directories or units.stale or inspected.stale or disabled or stopped),
         files=[text.path for text, _found in pending],
         backups=backups,
         stale_units=units.stale + inspected.stale,

@@ -192,3 +192,10 @@ def run_anew(run: Runner, units: Sequence[str]) -> None:
     enable(run, units, units, True)
     if units:
         _systemctl(run, "restart", *units)
+
+
+def start(run: Runner, units: Sequence[str]) -> None:
+    """Let units run, now and at boot, without restarting one that does. Raises ValueError with systemd's words."""
+    if units:
+        _systemctl(run, "daemon-reload")
+        _systemctl(run, "enable", "--now", *units)

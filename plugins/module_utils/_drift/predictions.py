@@ -47,7 +47,8 @@ def _config_files(given: Arguments, _warn: Warn) -> Iterator[str]:
     texts = _texts(given["files"])
     changes = [*(f"create {path}" for path in given["directories"] if not os.path.isdir(path)), *_written(texts)]
     yield from changes
-    yield from _units([*given["reload_units"], *given["restart_units"]], given["boot_units"], [text.path for text in texts], bool(changes))
+    running = [*given["reload_units"], *given["restart_units"], *given["run_units"]]
+    yield from _units(running, given["boot_units"], [text.path for text in texts], bool(changes))
 
 
 def _bundle_files(given: Arguments, _warn: Warn) -> Iterator[str]:
@@ -107,7 +108,7 @@ class Prediction(NamedTuple):
 PREDICTIONS = {
     "config_files": Prediction(
         _config_files,
-        {"files": [], "directories": [], "reload_units": [], "restart_units": [], "boot_units": []},
+        {"files": [], "directories": [], "reload_units": [], "restart_units": [], "run_units": [], "boot_units": []},
         {"missing_units": [], "idle_units": []},
     ),
     "bundle_files": Prediction(_bundle_files, {"path": "", "files": [], "texts": [], "mode": "0755", "run_units": [], "boot_units": []}),

@@ -11,17 +11,5 @@
   quorum.kubeadm.config_files:
     files: >-
       {{ query('quorum.kubeadm._host_program', role_path ~ '/files/kubelet_certificates.py', __kubelet_certificates_modules) + __kubelet_certificates_files }}
-    restart_units: ["{{ __kubelet_certificates_unit }}"]
+    run_units: ["{{ __kubelet_certificates_unit }}"]
   register: __kubelet_certificates_written
-
-- name: Present | Start the approver
-  ansible.builtin.systemd_service:
-    name: "{{ __kubelet_certificates_unit }}"
-    state: started
-    enabled: true
-    daemon_reload: true
-  # In check mode a new host has no such unit yet.
-  when: >-
-    (__kubelet_certificates_written.missing_units + __kubelet_certificates_written.idle_units) | length > 0
-    and not (ansible_check_mode and __kubelet_certificates_written is changed)
-  register: __kubelet_certificates_started

@@ -28,19 +28,8 @@
 - name: Present | Install the uploader and its systemd units
   quorum.kubeadm.config_files:
     files: "{{ query('quorum.kubeadm._host_program', '_backup.uploads.uploader', __snapshot_uploads_program) + __snapshot_uploads_files }}"
-    restart_units: ["{{ __snapshot_uploads_timer }}"]
+    run_units: ["{{ __snapshot_uploads_timer }}"]
   register: __snapshot_uploads_written
-
-- name: Present | Start the timer
-  ansible.builtin.systemd_service:
-    name: "{{ __snapshot_uploads_timer }}"
-    state: started
-    enabled: true
-    daemon_reload: true
-  when:
-    - (__snapshot_uploads_written.missing_units + __snapshot_uploads_written.idle_units) | length > 0
-    # In check mode a new host has no such unit yet.
-    - not (ansible_check_mode and __snapshot_uploads_written is changed)
 
 - name: Present | Test the destination
   ansible.builtin.command:

@@ -18,7 +18,7 @@ PROGRAM_MODULE = re.compile(r"(/\S+)/ansible_collections/\S+\.py$")
 # The work that host_differences does not predict, with the variables in which its tasks register their results.
 ON_HOSTS = {
     "restore root's kubeconfig, or clean up after an interrupted kubeadm init": ("kubeadm_init_result",),
-    "set up the approver of kubelet certificates": ("__kubelet_certificates_account", "__kubelet_certificates_written", "__kubelet_certificates_started"),
+    "set up the approver of kubelet certificates": ("__kubelet_certificates_account", "__kubelet_certificates_written"),
     "remove the approver of kubelet certificates": ("__kubelet_certificates_stopped", "__kubelet_certificates_deleted", "__kubelet_certificates_removed"),
 }
 POD_NETWORK = ("calico_result", "__site_calico_pings", "__manifests_applied")

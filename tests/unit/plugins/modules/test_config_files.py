@@ -205,3 +205,12 @@ def test_units_are_only_inspected(run_module: RunModule, tmp_path: Path, monkeyp
     assert (found["changed"], found["stale_units"], found["missing_units"], found["idle_units"]) == (True, ["a.service"], ["b.service"], ["c.service"])
     assert run_module("config_files", files=[{"path": str(path), "content": "new"}], units=["a.service"])["files"]
     assert asked == ["show", "show"]
+
+
+@pytest.mark.parametrize(("state", "check_mode", "starts"), [("inactive", False, True), ("inactive", True, False), ("active", False, False)])
+def test_a_unit_that_is_to_run_is_started(run_module, monkeypatch, state, check_mode, starts):
+    asked = []
+    shown = Result(0, f"Id=a.timer\nLoadState=loaded\nActiveState={state}\nUnitFileState=enabled\n", "")
+    monkeypatch.setattr(config_files, "run", lambda argv: asked.append(" ".join(argv[1:])) or shown)
+    assert run_module("config_files", check_mode=check_mode, files=[], run_units=["a.timer"])["changed"] is (state == "inactive")
+    assert asked[1:] == ["daemon-reload", "enable --now a.timer"] * starts

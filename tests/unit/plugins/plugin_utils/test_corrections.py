@@ -35,7 +35,7 @@ def corrected(made, *changed):
         ("cp1 __kubeadm_init_fetched", ["the cluster update the kubeconfig on the controller"]),
         ("w1 __site_revoked", ["the cluster revoke the join credentials of an earlier run"]),
         ("cp1 kubeadm_init_result", ["cp1 restore root's kubeconfig, or clean up after an interrupted kubeadm init"]),
-        ("cp2 __kubelet_certificates_started", ["cp2 set up the approver of kubelet certificates"]),
+        ("cp2 __kubelet_certificates_written", ["cp2 set up the approver of kubelet certificates"]),
         ("cp3 __kubelet_certificates_removed", ["cp3 remove the approver of kubelet certificates"]),
     ],
 )
@@ -46,7 +46,7 @@ def test_work_that_is_not_predicted(changed, rows):
 def test_building_and_joining_are_no_corrections():
     assert corrected(plan(), "cp1 calico_result", "cp1 kubeadm_init_result") == []
     growing = {**plan(found=living(), cluster=CLUSTER), "joining": ["cp3"], "revoke": True, "etcd": {"needing_authority": ["cp2", "cp3"]}}
-    assert corrected(growing, "cp1 __site_revoked", "cp3 __kubelet_certificates_started") == ["cp2 install etcd's CA"]
+    assert corrected(growing, "cp1 __site_revoked", "cp3 __kubelet_certificates_written") == ["cp2 install etcd's CA"]
 
 
 def test_the_variables_are_registered():

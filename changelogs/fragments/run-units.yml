@@ -1,0 +1,3 @@
+---
+minor_changes:
+  - config_files - the option ``run_units`` also starts and enables units.
