@@ -12,7 +12,7 @@ SCENARIOS = {
     "dnf": "dnf",
     "endpoints-node_local": "node_local",
     "endpoints-external": "external",
-    "haproxy": "haproxy",
+    "haproxy": "haproxy health_reporter port_forwarder",
     "keepalived": "keepalived",
     "life": "life",
     "cloud": "cloud",
