@@ -14,7 +14,9 @@ breaking_changes:
     ``cluster_reserve_resources``, and ``0`` for ``cluster_node_loss_budget``, where ``null`` now means the default.
     Removing ``cluster_pods_use_endpoint`` keeps what the cluster has; write ``false`` to turn it off.
 minor_changes:
-  - Rolling procedures drain an API server in your own HAProxy, if that is a service on hosts of the cluster with a ``stats socket`` of ``level admin``.
+  - >-
+    Rolling procedures other than ``remove_node`` drain an API server in your own HAProxy,
+    if that is a service on hosts of the cluster with a ``stats socket`` of ``level admin``.
   - >-
     ``change_endpoint`` no longer refuses a new endpoint that pods cannot use, unless ``cluster_pods_use_endpoint`` is ``true``.
     It lists the API servers in the Service ``kubernetes`` instead.

@@ -205,7 +205,8 @@ def main() -> None:
         units = look_at_units(run, [*reload, *restart], list(files))
         inspected = look_at_units(run, module.params["units"], list(files))
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
-        stopped = [unit for unit in module.params["run_units"] if unit in units.missing + units.idle]
+        to_run = look_at_units(run, module.params["run_units"], [])
+        stopped = to_run.missing + to_run.idle
         directories = [path for path in module.params["directories"] if not os.path.isdir(path)]
         pending = unwritten(TextFile(path, content_of(file), mode_of(file)) for path, file in files.items())
         backups = back_up(module, (text for text, _found in pending))

@@ -18,8 +18,8 @@ def backend(host: Host) -> str:
 
 def sockets(host: Host, situation: Situation) -> dict[str, str]:
     """By host, the runtime socket of each such proxy that listens on the endpoint's port and forwards to this control plane."""
-    # A new endpoint stops these proxies, and nothing would enable a removed server when its host joins again.
-    if not situation.endpoint_type.balanced or "new endpoint" in situation.request.procedure.aspects or host in situation.leaving:
+    # Nothing would enable a removed server when its host joins again.
+    if not situation.endpoint_type.balanced or host in situation.leaving:
         return {}
     return {
         name: found["foreign_proxy"]["socket"]

@@ -42,7 +42,7 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
-    if turned_away and ready and (sockets := foreign_proxies.sockets(host, situation)):
+    if (turned_away or host.host in situation.left_in_maintenance) and (sockets := foreign_proxies.sockets(host, situation)):
         visit.update({"proxies": list(sockets), "sockets": sockets, "backend": foreign_proxies.backend(host)})
     if turned_away and ready and asks_reporters(situation) and runs_reporter(host):
         visit["balancer"] = balancer_watch(host, situation.hosts[ready[0]], situation)

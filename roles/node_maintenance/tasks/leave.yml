@@ -20,6 +20,8 @@
     name: "{{ __node_maintenance_backend }}"
     socket: "{{ node_maintenance_proxy_sockets[item] | default(omit) }}"
     state: ready
+    # Someone else's checks may be slow.
+    patience: "{{ node_maintenance_timeout if item in node_maintenance_proxy_sockets else omit }}"
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ node_maintenance_proxies }}"

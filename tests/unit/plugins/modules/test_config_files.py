@@ -210,7 +210,7 @@ def test_units_are_only_inspected(run_module: RunModule, tmp_path: Path, monkeyp
 @pytest.mark.parametrize(("state", "check_mode", "starts"), [("inactive", False, True), ("inactive", True, False), ("active", False, False)])
 def test_a_unit_that_is_to_run_is_started(run_module, monkeypatch, state, check_mode, starts):
     asked = []
-    shown = Result(0, f"Id=a.timer\nLoadState=loaded\nActiveState={state}\nUnitFileState=enabled\n", "")
+    shown = Result(0, f"Id=a.service\nLoadState=loaded\nActiveState={state}\nUnitFileState=enabled\n", "")
     monkeypatch.setattr(config_files, "run", lambda argv: asked.append(" ".join(argv[1:])) or shown)
-    assert run_module("config_files", check_mode=check_mode, files=[], run_units=["a.timer"])["changed"] is (state == "inactive")
-    assert asked[1:] == ["daemon-reload", "enable --now a.timer"] * starts
+    assert run_module("config_files", check_mode=check_mode, files=[], run_units=["a"])["changed"] is (state == "inactive")
+    assert [one for one in asked if not one.startswith("show")] == ["daemon-reload", "enable --now a.service"] * starts
