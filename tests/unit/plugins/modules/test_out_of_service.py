@@ -139,11 +139,11 @@ def test_a_server_of_the_owners_haproxy_is_found_by_its_address(tmp_path, run_mo
 
 @pytest.mark.parametrize(
     ("rows", "found"),
-    [("UP,1 UP,1", ["a"]), ("DRAIN,1 DOWN,1", ["a"]), ("UP,1", []), ("MAINT,1 UP,1 UP,1", []), ("DRAIN,0 UP,1 UP,1", []), ("UP,1 MAINT,1", [])],
+    [("UP,1 UP,1", ["s0"]), ("DRAIN,1 DOWN,1", ["s0"]), ("UP,1", []), ("MAINT,1 UP,1 UP,1", []), ("DRAIN,0 UP,1 UP,1", []), ("UP,1 MAINT,1", [])],
 )
 def test_an_address_finds_no_server_that_is_alone_or_that_the_owner_has_taken_out(rows, found):
-    lines = [f"api,{name},0,{name}:1,{row}" for name, row in zip("abc", rows.split(), strict=False)]
-    assert [server.name for server in proxied_server.servers("\n".join(["# pxname,svname,scur,addr,status,uweight", *lines]), "a:1")] == found
+    lines = [f"api,s{number},0,s{number}:1,{row}" for number, row in enumerate(rows.split())]
+    assert [server.name for server in proxied_server.servers("\n".join(["# pxname,svname,scur,addr,status,uweight", *lines]), "s0:1")] == found
 
 
 def test_forwarded_connections_end_before_the_address_moves(monkeypatch: pytest.MonkeyPatch) -> None:
