@@ -99,7 +99,12 @@ def report_of_slow_disk(directory: Path, routers: list[Any], stalls: list[Any]) 
         fault="etcd_disk_slow",
         scene={"active_router": "cp2", "target": "cp1"},
         events=[["begin", 26.6]],
-        measured=[{"item": "w1", "records": "\n".join(map(json.dumps, [["r", 26, 26.1, None], ["w", 26, 26.1, None, 1], ["v", 26.1, 1], *routers, ["k", [1]], ["z", 42]]))}],
+        measured=[
+            {
+                "item": "w1",
+                "records": "\n".join(map(json.dumps, [["r", 26, 26.1, None], ["w", 26, 26.1, None, 1], ["v", 26.1, 1], *routers, ["k", [1]], ["z", 42]])),
+            }
+        ],
         load=[ENDED],
         stalls=stalls,
     )

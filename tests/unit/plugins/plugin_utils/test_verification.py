@@ -278,7 +278,8 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
         NAMES[18],
         False,
         "\n    cannot be read: etcd-server on cp1 (run `ansible-playbook quorum.kubeadm.renew_certificates`)"
-        "\n    expired: apiserver on cp1; ca on w1 (run `ansible-playbook quorum.kubeadm.renew_certificates`; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)"
+        "\n    expired: apiserver on cp1; ca on w1 (run `ansible-playbook quorum.kubeadm.renew_certificates`; "
+        "run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)"
         "\n    1 day left: etcd-peer on cp1 (run `ansible-playbook quorum.kubeadm.renew_certificates`)",
     )
 
@@ -286,7 +287,11 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
 @pytest.mark.parametrize(
     ("key", "name", "advice"),
     [
-        ("given_certificates", "ca-issuer", "(put a new CA with a valid chain into cluster_certificate_authorities; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)"),
+        (
+            "given_certificates",
+            "ca-issuer",
+            "(put a new CA with a valid chain into cluster_certificate_authorities; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)",
+        ),
         ("given_certificates", "etcd-certfile", "(replace /srv/client.crt: update cluster_files and run `ansible-playbook quorum.kubeadm.reconfigure`, or"),
         ("certificates", "apiserver-etcd-client", "(replace /srv/client.crt: update cluster_files"),
     ],
@@ -348,7 +353,10 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     verdict = world.verdict()
     assert all(check.passed for check in verdict)
     assert [check.name for check in verdict if check.warning] == [NAMES[18]]
-    said = "! No certificate expires within 7 days: but some are due for renewal\n    29 days left: apiserver on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)\n"
+    said = (
+        "! No certificate expires within 7 days: but some are due for renewal\n"
+        "    29 days left: apiserver on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)\n"
+    )
     assert lines(verdict)[-2].startswith(said)
 
 
@@ -357,7 +365,8 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     [
         (
             {"db_size": 1717986919, "db_in_use": 1048576000},
-            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, of which `ansible-playbook quorum.kubeadm.etcd_defragment` would free 638 MiB",
+            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, "
+            "of which `ansible-playbook quorum.kubeadm.etcd_defragment` would free 638 MiB",
         ),
         ({"db_size": 1717986918}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB of 2048 MiB, 2 MiB in use"),
         ({"db_size": 1717986919, "quota": None}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB, 2 MiB in use"),
