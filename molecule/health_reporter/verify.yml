@@ -22,9 +22,9 @@
       retries: 60
       delay: 1
 
-    - name: Stop etcd
+    - name: Stop the API server
       ansible.builtin.systemd_service:
-        name: etcd.service
+        name: kube-apiserver.service
         state: stopped
 
     - name: Wait for a failure
