@@ -16,7 +16,7 @@ breaking_changes:
 minor_changes:
   - >-
     Rolling procedures other than ``remove_node`` drain an API server in your own HAProxy,
-    if that is a service on hosts of the cluster with a ``stats socket`` of ``level admin``.
+    if that is a service on hosts of the cluster with a socket of the level ``admin``.
   - >-
     ``change_endpoint`` no longer refuses a new endpoint that pods cannot use, unless ``cluster_pods_use_endpoint`` is ``true``.
     It lists the API servers in the Service ``kubernetes`` instead.
