@@ -95,7 +95,9 @@ def _endpoint_address(situation: Situation) -> Iterator[Problem]:
     if address == "unused" and inputs.endpoint_address:
         yield Problem("cluster_endpoint_address", f"has no meaning with cluster_endpoint_type {inputs.endpoint_type}", "leave it out")
     elif address == "required" and not inputs.endpoint_address:
-        yield Problem("cluster_endpoint_address", "is not set", "write the endpoint's address; for a virtual IP, an unused one in the proxies' network")
+        network = "proxies'" if situation.request.groups.proxies else "control planes'"
+        write = f"write the endpoint's address into the inventory; for a virtual IP, an unused one in the {network} network"
+        yield Problem("cluster_endpoint_address", "is not set", write)
     elif inputs.endpoint_name and not inputs.endpoint_address:
         silent = [host for host in situation.nodes if host.in_run and host.found and host.found["resolved"] and not host.found["resolved"]["addresses"]]
         # A control plane behind a load balancer has a line of its own; those without one need DNS.

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_s
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import DAYS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import short_hash
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import DEFRAGMENT_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_place import snapshot_command, why_no_backup
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, duration, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import defragmentation
@@ -24,7 +25,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation imp
 
 BACKUPS, OFF_SITE, RENEWAL, DEFRAGMENTATION = "backups", "backup off the control planes", "certificate renewal", "etcd defragmentation"
 REACH = "a week of backups"
-SNAPSHOT = "run `ansible-playbook quorum.kubeadm.snapshot`"
 # An older archive no longer counts as a backup.
 STALE = timedelta(days=30)
 
@@ -100,7 +100,8 @@ def _ages(situation: Situation) -> Iterator[tuple[timedelta, str]]:
 
 def _off_site(situation: Situation) -> Protection:
     newest = min(_ages(situation), default=None)
-    advice = "run `systemctl start quorum-snapshot-uploads` on a control plane" if situation.inputs.snapshot_destination else SNAPSHOT
+    by_hand = why[1] if (why := why_no_backup(situation)) else f"run {snapshot_command(situation)}, or set cluster_snapshot_destination for uploads"
+    advice = "run `systemctl start quorum-snapshot-uploads` on a control plane" if situation.inputs.snapshot_destination else by_hand
     if newest is None:
         return off(OFF_SITE, f"none yet; {advice}")
     text = f"the last archive was {newest[1]} {duration(newest[0].total_seconds())} ago"

@@ -5,21 +5,16 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_place import why_no_backup
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.snapshot_archive import description_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import NO
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation_checks import warn_of_restore
-
-# What Docker and Podman put into a container, and what systemd, Kubernetes and AWX put into its environment.
-CONTAINER_FILES = (Path("/.dockerenv"), Path("/run/.containerenv"))
-CONTAINER_VARIABLES = ("container", "KUBERNETES_SERVICE_HOST", "AWX_PRIVATE_DATA_DIR")
 
 
 def encrypts(situation: Situation) -> bool:
@@ -32,16 +27,6 @@ def encrypts(situation: Situation) -> bool:
     return any(one and one["encrypted"] for one in map(description_of, Path(situation.inputs.snapshot_directory).glob("*.tar")))
 
 
-def why_no_backup(situation: Situation) -> str:
-    """Why the archive may not outlast the control planes; empty if it does."""
-    if own := next((host.host for host in situation.control_planes if runs_controller(host, situation.request.own_run)), None):
-        return f"Ansible runs on {own}, so it stays there. Copy it away, run from another machine, or set cluster_snapshot_destination"
-    in_container = any(path.exists() for path in CONTAINER_FILES) or any(name in os.environ for name in CONTAINER_VARIABLES)
-    if in_container and not situation.request.is_set("cluster_snapshot_directory"):
-        return "Ansible runs in a container, with which it may disappear. Set cluster_snapshot_directory to a directory that lasts"
-    return ""
-
-
 def check_archiving(situation: Situation) -> Iterator[Problem]:
     if not situation.inputs.snapshot_directory and "cluster_snapshot_directory" not in situation.refused_inputs:
         yield Problem("cluster_snapshot_directory", "is empty", "leave it out, or write a directory on the controller, such as /srv/snapshots")
@@ -52,7 +37,7 @@ def check_archiving(situation: Situation) -> Iterator[Problem]:
     if not situation.request.vault and encrypts(situation):
         yield Problem(
             "this run",
-            "has no vault password, by which the archive is encrypted: it has the cluster's keys and all its Secrets",
+            "has no vault password to encrypt the archive, which holds the cluster's keys and all its Secrets",
             "add --ask-vault-pass or --vault-id, or add -e snapshot_encrypt=no and keep the archive where nobody else reads it",
         )
 
@@ -62,6 +47,6 @@ def warnings(situation: Situation) -> Iterator[str]:
     if not encrypts(situation):
         yield "The archive is unencrypted, and holds the cluster's keys: whoever reads it controls the cluster. A vault password encrypts it."
     if why := why_no_backup(situation):
-        yield f"The archive does not count as a backup off the control planes: {why}."
+        yield f"The archive does not count as a backup off the control planes. {why[0]}: {why[1]}."
     if not situation.etcd.ours:
         yield "Someone else operates etcd, so restore cannot use this archive. docs/operations/backup.md says how to take the snapshot out of it."

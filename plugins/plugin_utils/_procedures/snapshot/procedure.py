@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_place import why_no_backup
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
@@ -18,7 +19,7 @@ SNAPSHOT = Procedure(
     words=("snapshot_encrypt",),
     switches=("snapshot_encrypt",),
     checks=(check_words, checks.check_archiving),
-    planned=lambda situation: {"encrypts_archive": checks.encrypts(situation), "records_archive": not checks.why_no_backup(situation)},
+    planned=lambda situation: {"encrypts_archive": checks.encrypts(situation), "records_archive": not why_no_backup(situation)},
     warnings=checks.warnings,
     needs_stacked_etcd=lambda _situation, _visited: "snapshot reads the member on a control plane",
 )

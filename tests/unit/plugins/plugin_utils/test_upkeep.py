@@ -18,12 +18,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_s
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import ArchiveName, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup import archive_place
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults import upkeep
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS, DEFRAGMENTATION, OFF_SITE, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
 from builders import external_etcd as elsewhere
 from builders.cluster_plan import CONTROL_PLANES, OTHERS, OURS, at, images, plan, request
 from builders.machines import lay_out
@@ -190,11 +191,15 @@ def test_a_disk_without_room_for_a_week_is_a_warning() -> None:
 )
 def test_an_archive_that_vanishes_or_stays_is_not_recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, place: str, inputs: Any, counts: bool) -> None:
     monkeypatch.setattr(os, "environ", {"XDG_DATA_HOME": str(tmp_path), **({"AWX_PRIVATE_DATA_DIR": "/runner"} if place == "awx" else {})})
-    monkeypatch.setattr(checks, "CONTAINER_FILES", [tmp_path] if place == "container" else [])
+    monkeypatch.setattr(archive_place, "CONTAINER_FILES", [tmp_path] if place == "container" else [])
     there = existing()
     there["found"]["cp2"]["condition"].update(boot_id="b" if place == "cp2" else "other", pid_namespace="1")
     made = make_plan(replace(request(procedure="snapshot", inputs=inputs, **there), own_run=Run("here", "b", "1", "2", "3")))
     assert (made["records_archive"], any("does not count" in line for line in made["warnings"])) == (counts, not counts)
+    verified = make_plan(replace(request(procedure="verify", inputs=inputs, vault=False, **there), own_run=Run("here", "b", "1", "2", "3")))
+    [advice] = [one["text"] for one in verified["protections"] if one["name"] == OFF_SITE]
+    assert "snapshot --ask-vault-pass" in advice
+    assert ("cluster_snapshot_directory" in advice or "another machine" in advice) is not counts
 
 
 @pytest.mark.parametrize("vault", [True, False])
