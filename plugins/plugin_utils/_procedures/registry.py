@@ -28,13 +28,17 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_c
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.procedure import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.procedure import RESTORE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.resume_node.procedure import RESUME_NODE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rollback.procedure import ROLLBACK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.procedure import ROTATE_CA
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot.procedure import SNAPSHOT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.procedure import STATUS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.procedure import SUPPORT_ARCHIVE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.suspend_node.procedure import SUSPEND_NODE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.user_kubeconfig.procedure import USER_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
 
 PROCEDURES = {
@@ -61,6 +65,10 @@ PROCEDURES = {
         BUNDLE,
         ROLLBACK,
         ROTATE_CA,
+        STATUS,
+        SUSPEND_NODE,
+        RESUME_NODE,
+        USER_KUBECONFIG,
     )
 }
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 
 # The playbooks that take the Lease and record their progress in it, but for remove_node.
 ROLLING = "change_endpoint etcd_defragment reboot reconfigure renew_certificates rollback rotate_ca rotate_encryption_key upgrade"
-READING = {"adopt bundle monitoring snapshot support_archive verify": allowed("changes no node and no setting of the cluster")}
+READING = {"adopt bundle monitoring snapshot status support_archive user_kubeconfig verify": allowed("changes no node and no setting of the cluster")}
 REPLACING = {"reset restore": allowed("replaces the whole cluster")}
 REPAIRING = {"repair": allowed("recovery must be possible in every state")}
 ONE_AT_A_TIME = {
