@@ -1,7 +1,7 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
-# `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
+# `todo` are the hosts that need work, if the plan does not know them. If a run may do this twice, `round` is the suffix of its groups.
 # `written_objects` are those of kubeadm that it writes, as the module admission_info names them.
 # `has_other_work` is set if the playbook also works on nodes without visiting them: if none needs a visit, nothing is printed.
 - name: Start the procedure

@@ -6,7 +6,7 @@
     procedure: change_endpoint
 
 - name: Test the network for the new endpoint
-  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups | quorum.kubeadm._unless_skipped(hostvars | default({})) }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -36,6 +36,7 @@
     procedure: change_endpoint
     probed: "{{ planned.plan.change_endpoint.probed.first }}"
     written_objects: [endpoint]
+    round: _endpoint
 
 - name: Record the old endpoint
   ansible.builtin.import_playbook: tasks/change_endpoint/stage.yml
@@ -71,6 +72,7 @@
   vars:
     procedure: change_endpoint
     work: ../change_endpoint/work.yml
+    round: _endpoint
     probed: "{{ planned.plan.change_endpoint.probed.then }}"
   when: not ansible_check_mode
 
@@ -100,7 +102,7 @@
   when: not ansible_check_mode
 
 - name: Print the next steps
-  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups | quorum.kubeadm._unless_skipped(hostvars | default({})) }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -14,6 +14,8 @@
     is_unfinished: >-
       {{ failed | length > 0
          and (plan.lease.left or plan.change_endpoint is truthy or plan.rotate_ca | default(none) is truthy or touched | length > 0) }}
+    # `__part_of` names a playbook that has further stages.
+    goes_on: "{{ __part_of is defined and failed | length == 0 }}"
     # The gate is the first step of a visit, but for the owner's hook.
     touched: >-
       {{ walk.visits.nodes | map('extract', hostvars) | selectattr('visit_stage', 'defined')
@@ -54,9 +56,10 @@
           block:
             - name: Release the Lease
               quorum.kubeadm._procedure_lease:
-                state: "{{ is_unfinished | ternary('marked', 'free') }}"
+                state: "{{ 'marked' if is_unfinished else 'kept' if goes_on else 'free' }}"
                 run: "{{ plan.lease.run }}"
-                procedure: "{{ procedure }}"
+                procedure: "{{ __part_of if goes_on else procedure }}"
+                until_exit: "{{ goes_on }}"
                 failed: "{{ failed | join('; ') }}"
               delegate_to: "{{ serving }}"
               register: lease
@@ -80,6 +83,13 @@
                 clients: "{{ plan.inputs.measure | ternary(plan.clients.keys(), []) }}"
                 measured: "{{ measured_records.results | default([]) }}"
               register: __report
+
+            - name: Keep the costs for the totals
+              ansible.builtin.include_tasks: tasks/apply/record.yml
+              vars:
+                __recorded:
+                  reports: "{{ hostvars.localhost.__apply.reports | default([]) + [__report.cost] }}"
+              when: __part_of is defined and __report.cost is defined
 
             - name: List the skipped nodes
               ansible.builtin.debug:
@@ -105,5 +115,5 @@
                 other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"
                 # A gate or a stop may halt the same command again before it gets to those nodes.
                 next: >-
-                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options{{
+                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ __part_of | default(procedure) }}` again with the same options{{
                   hostvars.localhost.__progress.halted | default('') | ternary('', ': it continues, and returns any node that is out of service') }}.

@@ -2,7 +2,7 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.kubeconfig.
 # Before end.yml in a procedure that renews the administrator's certificate: updates the controller's copy of the kubeconfig.
 - name: Copy the admin kubeconfig to the controller
-  hosts: "{{ everybody | default('control_planes') }}"
+  hosts: "{{ everybody | default(['control_planes']) | quorum.kubeadm._unless_skipped(hostvars | default({})) }}"
   gather_facts: false
   ignore_unreachable: true
   vars:

@@ -7,6 +7,8 @@
 
 - name: Reconfigure the cluster
   ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
+  vars:
+    round: _settings
 
 # Some changes take two steps: see kubelet_certificates.py and token_issuers.py. Else there is nobody in the group.
 - name: Gather facts and plan again
@@ -22,7 +24,7 @@
     round: _again
 
 - name: Remove unused components
-  hosts: control_planes
+  hosts: "{{ ['control_planes'] | quorum.kubeadm._unless_skipped(hostvars | default({})) }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

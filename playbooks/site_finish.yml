@@ -107,6 +107,10 @@
         msg: "Warning: {{ inventory_hostname }} has no snapshot of etcd yet. See `journalctl -u quorum-etcd-snapshots` there."
       when: __site_snapshot.rc | default(0) != 0
 
+    - name: End the play if other procedures follow
+      ansible.builtin.meta: end_play
+      when: __site_is_first | default(false)
+
     - name: Detect drift in kubeadm's files
       ansible.builtin.include_tasks: tasks/drift/files.yml
       when: inventory_hostname not in __site_scope.hosts.unchanged

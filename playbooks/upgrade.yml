@@ -8,6 +8,7 @@
 - name: Upgrade the cluster
   ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
   vars:
+    round: _1
     next_round: _2
 
 # One round for each supported minor version, because Ansible cannot repeat plays: import_playbook takes no loop, and one that imports itself never ends.

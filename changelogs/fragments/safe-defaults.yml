@@ -6,9 +6,9 @@ major_changes:
 breaking_changes:
   - >-
     An input that is not set now means the best choice for the cluster.
-    **To give an existing or adopted cluster the new defaults, run ``site``, then ``reconfigure`` without ``--limit``, then ``rotate_encryption_key``.**
-    The inventory needs no edit. ``site`` installs timers and services. ``reconfigure`` restarts the control planes and kubelets one at a time,
-    and replaces the pods of kube-proxy and calico-node. The last step encrypts the Secrets. Until then, other playbooks keep what the cluster has.
+    **To give an existing or adopted cluster the new defaults, run ``apply`` without ``--limit``.**
+    The inventory needs no edit. It installs timers and services, restarts the control planes and kubelets one at a time,
+    replaces the pods of kube-proxy and calico-node, and encrypts the Secrets. Until then, other playbooks keep what the cluster has.
   - >-
     To keep a setting off, write ``false`` for ``cluster_kubelet_serving_certificates``, ``cluster_dns_on_every_node``, ``cluster_orderly_shutdown`` or
     ``cluster_reserve_resources``, and ``0`` for ``cluster_node_loss_budget``, where ``null`` now means the default.

@@ -9,7 +9,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.step_actio
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import admission_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import preservation_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import network_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action, plan_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import look_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply import outline_action, plan_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import reconfiguration_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import expectations_action, scope_action, summary_action
 
@@ -25,4 +26,6 @@ class ActionModule(StepAction):
         "expectations": expectations_action.ActionModule,
         "scope": scope_action.ActionModule,
         "summary": summary_action.ActionModule,
+        "outline": outline_action.ActionModule,
+        "totals": outline_action.Totals,
     }

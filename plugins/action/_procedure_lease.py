@@ -34,7 +34,7 @@ class ActionModule(HostAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        if boolean(self._task.args.get("until_exit", False)) and self._task.args.get("state") == "borrowed" and not self._task.check_mode:
+        if boolean(self._task.args.get("until_exit", False)) and self._task.args.get("state") in ("borrowed", "kept") and not self._task.check_mode:
             # First, so that the Lease is never held without it, and the two do not share a temporary directory on the host.
             self._watch(task_vars)
         return {**result, **self._execute_module(MODULE, task_vars=task_vars)}

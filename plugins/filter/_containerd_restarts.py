@@ -24,7 +24,7 @@ EXAMPLES = r"""
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import is_skipped, stored
 
 
 def _is_on_trial(found: Mapping[str, Any]) -> bool:
@@ -33,6 +33,8 @@ def _is_on_trial(found: Mapping[str, Any]) -> bool:
 
 def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
     """Workers come first: a configuration that does not work costs least there."""
+    if is_skipped(hostvars):
+        return {"pending": [], "others": []}
     results = {str(host): result for host in hostvars for result in [stored(hostvars, host, "containerd_configured")] if result}
     plan = stored(hostvars, next(iter(results)), "planned")["plan"] if results else {}
     nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}

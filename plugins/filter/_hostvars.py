@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import cluster_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import is_skipped, progress_of, stored, stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.former_addresses import gone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import failures
@@ -43,7 +43,7 @@ def _plan(hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:
 
 def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> list[str]:
     """The hosts that fields of the plan name, each once: lists, or dictionaries by host, or one host."""
-    plan = _plan(hostvars)
+    plan = {} if is_skipped(hostvars) else _plan(hostvars)
     named = [[plan[field]] if isinstance(plan[field], str) else plan[field] for field in fields if plan]
     return list(dict.fromkeys(str(host) for hosts in named for host in hosts))
 
@@ -51,13 +51,20 @@ def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> li
 def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list[str]:
     """The hosts of a play of `site`, by what _plan:scope returned."""
     scope = stored_once(hostvars, "__site_scope")
-    return [str(host) for host in scope["hosts"][play]] if scope else []
+    return [str(host) for host in scope["hosts"][play]] if scope and not is_skipped(hostvars) else []
 
 
 def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = ":".join(Groups._fields)) -> list[str]:
     """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
+    if is_skipped(hostvars):
+        return []
     pattern = ":".join(cluster_groups(stored_once(hostvars, "groups"), pattern.split(":"))) or pattern
     return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]
+
+
+def unless_skipped(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> Sequence[str]:
+    """The hosts of a play, or none in a stage of `apply` that is not due."""
+    return [] if is_skipped(hostvars) else hosts
 
 
 def visited_at_once(hostvars: Mapping[str, Mapping[str, Any]]) -> int:
@@ -114,6 +121,7 @@ class FilterModule:
             "_serving": serving,
             "_standing": standing,
             "_still_cordoned": still_cordoned,
+            "_unless_skipped": unless_skipped,
             "_visited_at_once": visited_at_once,
             "_wave_group_sizes": wave_group_sizes,
             "_why_failed": why_failed,

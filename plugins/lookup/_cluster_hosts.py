@@ -43,6 +43,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups, settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import complete_all_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import is_skipped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
@@ -95,6 +96,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
 
     def run(self, terms: Sequence[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the pattern, or fail."""
+        if is_skipped((variables or {}).get("hostvars", {})):
+            return []
         # No other code of the collection runs in Ansible's main process with every callback.
         complete_all_commands()
         settings.complete()

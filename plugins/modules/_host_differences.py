@@ -28,7 +28,7 @@ options:
 """
 
 EXAMPLES = r"""
-# See playbooks/site_plan.yml.
+# See playbooks/tasks/site/comparison.yml.
 """
 
 from concurrent.futures import ThreadPoolExecutor

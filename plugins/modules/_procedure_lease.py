@@ -22,13 +22,14 @@ options:
         is not done (O(failed)); the next run of the same procedure takes it.
       - V(borrowed) takes it for a playbook that records no progress, and V(returned) gives it back. Both keep the record of an unfinished procedure, report
         no change, and only warn if the API server does not let them write.
+      - V(kept) deletes the record of a finished procedure, and borrows the Lease for the rest of the run.
       - V(watched) is how O(until_exit) runs on the host. It waits until its connection is closed, and then acts like V(returned).
     type: str
-    choices: [held, free, marked, borrowed, returned, watched]
+    choices: [held, free, kept, marked, borrowed, returned, watched]
     default: held
   until_exit:
     description:
-      - With O(state=borrowed), whether the Lease is also returned when C(ansible-playbook) fails or is killed. A process on the controller keeps a
+      - With V(borrowed) and V(kept), whether the Lease is also returned when C(ansible-playbook) fails or is killed. A process on the controller keeps a
         connection to the host open until then.
     type: bool
     default: false
@@ -132,7 +133,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["held", "free", "marked", "borrowed", "returned", "watched"], "default": "held"},
+            "state": {"type": "str", "choices": ["held", "free", "kept", "marked", "borrowed", "returned", "watched"], "default": "held"},
             "until_exit": {"type": "bool", "default": False},
             "run": {"type": "str", "required": True},
             "procedure": {"type": "str", "required": True},
@@ -151,7 +152,7 @@ def main() -> None:
     with failing(module):
         kubectl, state = local_kubectl(deadline), module.params["state"]
         # There are taints only while there is a Lease, by which the next run knows to clean up.
-        if state == "free":
+        if state in ("free", "kept"):
             _taint(module, kubectl, [])
         changed = work(kubectl.within(), module.params, module.check_mode, datetime.now(timezone.utc))
         if state == "marked":

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The default inputs protect a new cluster, and clusters in use get there by the changelog's steps."""
+"""The default inputs protect a new cluster, and clusters in use get there by `apply`, or by the playbooks that it runs."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def assert_no_request_failed(run):
     assert [one.line for one in checks.totals(run) if one.reads.failed or one.writes.failed or one.service.failed] == []
 
 
-def take_the_changelogs_steps(cluster, *words, encrypts=True, **endpoint):
+def take_the_single_steps(cluster, *words, encrypts=True, **endpoint):
     measured = {"measured_service_port": client.SERVED_PORT}
     by_role = {**measured, **endpoint, "measured_ca_certificate": CP1.read("/etc/kubernetes/pki/ca.crt")}
     with no_pod_deleted():
@@ -110,7 +110,7 @@ def first_ten_minutes(cluster, home, example, address):
     cluster.directory, cluster.playbooks, cluster.inventory = directory, "quorum.kubeadm.{}", Inventory(directory / "hosts.ini")
 
     cluster.start_command("install", "ansible-galaxy", "collection", "install", f"git+file://{ROOT}").succeeds()
-    run = cluster.run("site").says("^It is protected by:", "^One thing is left to do:", f"^  {LEFT_TO_DO} ")
+    run = cluster.run("apply").says("^It is protected by:", "^One thing is left to do:", f"^  {LEFT_TO_DO} ")
     nodes = command(STATE / "bundle/bin/kubectl", f"--kubeconfig={home}/.kube/{example}", "get", "nodes", "--no-headers")
     assert [line.split()[:2] for line in nodes.splitlines()] == [[node.name, "Ready"] for node in machines.NODES]
     return run
@@ -127,7 +127,7 @@ def test_one_file_builds_a_cluster_that_survives_the_loss_of_one_control_plane_a
         assert node.run("find", "/var/lib/quorum.kubeadm/snapshots", "-name", "timer-*.db", "-size", "+100k"), node
         node.run("systemctl", "start", "quorum-renewal.service")
     machines.replace(CP1)
-    cluster.run("site")
+    cluster.run("apply")
     assert client.kubectl_at(CP1, "get", "secret/planted")
     cluster.run("snapshot")
     restore_onto_new_control_planes(cluster, *tmp_path.glob(".local/share/quorum.kubeadm/snapshots/*/*.tar"))
@@ -156,7 +156,9 @@ def test_a_cluster_of_the_required_inputs_gets_them(cluster, tmp_path):
     cluster.build_with(export(RELEASE, tmp_path / "release"), {}, NODES)
     plant()
     cluster.use(ROOT)
-    take_the_changelogs_steps(cluster)
+    with no_pod_deleted():
+        assert_no_request_failed(cluster.run("apply", measured_service_port=client.SERVED_PORT))
+    checks.assert_changed_nothing(cluster.run("apply"))
     assert_protected()
     assert protections_off(cluster) == {LEFT_TO_DO, BY_CHOICE}
 
@@ -168,7 +170,7 @@ def test_a_cluster_of_the_earlier_example_gets_them_and_its_archive_restores(clu
     plant()
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
     cluster.use(ROOT)
-    take_the_changelogs_steps(cluster)
+    take_the_single_steps(cluster)
     assert_protected()
     assert protections_off(cluster) == {LEFT_TO_DO}
     restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
@@ -180,7 +182,7 @@ def test_an_adopted_cluster_gets_them_and_keeps_its_own_encryption(cluster, vaul
     plant()
     by_hand.adopt(cluster, vault)
     endpoint = {"measured_clients": {"w1": by_hand.VIP}, "measured_endpoint_name": by_hand.VIP, "measured_endpoint_port": by_hand.PORT}
-    take_the_changelogs_steps(cluster, vault, encrypts=False, **endpoint)
+    take_the_single_steps(cluster, vault, encrypts=False, **endpoint)
     assert_protected()
     assert {value.split(b":")[4] for value in client.stored_secrets().values()} == {b"key1"}
     assert protections_off(cluster, vault) == {LEFT_TO_DO}

@@ -187,6 +187,19 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
 
 
 @needs(RECONFIGURED, SMALL)
+def test_apply_changes_a_label_and_then_nothing(cluster):
+    cluster.inventory.update(cluster_node_labels={"example.org/rack": "a"})
+    cluster.run("apply", "--check").says("^ +cluster_node_labels ")
+    assert "example.org/rack" not in client.nodes()["w1"]["metadata"]["labels"]
+    cluster.run("apply")
+    assert client.nodes()["w1"]["metadata"]["labels"]["example.org/rack"] == "a"
+    checks.assert_changed_nothing(cluster.run("apply"))
+    cluster.inventory.describe(RECONFIGURED)
+    cluster.run("apply")
+    assert_works(SMALL)
+
+
+@needs(RECONFIGURED, SMALL)
 def test_reconfigure_takes_a_harmful_setting_back(cluster):
     before = CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml")
     cluster.fails("reconfigure", cluster_kubeadm_config={**RECONFIGURED["cluster_kubeadm_config"], **harmful.IN_PLACE}).says(*harmful.TAKEN_BACK)

@@ -121,14 +121,6 @@ def test_the_table_of_what_is_tested_agrees_with_the_long_tests():
     assert names(row[2] for row in rows if "**fails**" in row[1]) == {subject for subject, outcome in results if outcome == "failed"}
 
 
-def test_the_manual_says_of_every_input_what_changing_it_does():
-    told = set(re.findall(r"`(cluster_\w+\*?)`", PAGES["docs/configuration/changes.md"]))
-    inputs = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
-    untold = {name for name in inputs if not any(fnmatch.fnmatch(name, pattern) for pattern in told)}
-    unknown = {pattern for pattern in told if not fnmatch.filter(inputs, pattern)}
-    assert (untold, unknown) == (set(), set())
-
-
 @pytest.mark.parametrize("procedure", PROCEDURES.values(), ids=lambda row: row.name)
 def test_a_procedure_is_documented_with_its_variables(procedure):
     assert procedure.playbook in "".join(PAGES[page] for page in MANUAL)

@@ -1,7 +1,7 @@
 ---
 # One stage that is not a visit: runs the task file `stage` on the hosts that the plan lists for it, unless something has failed before.
 - name: "{{ title | default('Run a stage') }}"
-  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
+  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups | quorum.kubeadm._unless_skipped(hostvars | default({})) }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -14,4 +14,4 @@
   ansible.builtin.fail:
     msg: |-
       {{ __first_failures | join('; ') }}
-      Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options.
+      Correct this, and run `ansible-playbook quorum.kubeadm.{{ __part_of | default(procedure) }}` again with the same options.

@@ -132,8 +132,11 @@ def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: dateti
         return True
     if why:
         raise KubectlError(why)
+    if given["state"] == "kept" and before:
+        # The record of the procedure goes, and the Lease is as if this run had only borrowed it.
+        before = {**before, "metadata": {**before["metadata"], "annotations": dict.fromkeys((PROCEDURE, BORROWER), given["procedure"])}}
     failed = given["failed"] if given["state"] == "marked" else ""
-    is_borrowed = given["state"] == "borrowed"
+    is_borrowed = given["state"] in ("borrowed", "kept")
     if not check_mode:
         run, procedure = given["run"], given["procedure"]
         wanted = borrowed(run, procedure, before, now) if is_borrowed else lease(run, procedure, given["step"], failed, before, now, given.get("options"))

@@ -31,6 +31,8 @@ class Load(TypedDict):
     """A node's resources, in thousandths of their units. `newest` has the last pods that a restarted kubelet admits, in that order."""
 
     free: Amounts
+    movable: Amounts
+    """The requests of the pods that a drain evicts."""
     static: dict[str, Amounts]
     newest: list[tuple[str, Amounts]]
 
@@ -54,13 +56,18 @@ def _relevant(amounts: Amounts) -> Amounts:
 
 def pod_demands(nodes: Iterable[KubernetesObject], pods: Iterable[KubernetesObject]) -> PodDemands:
     """Sum up the pods, in one pass."""
-    loads = {one["metadata"]["name"]: Load(free=_relevant(amounts_of(one["status"].get("allocatable", {}))), static={}, newest=[]) for one in nodes}
+    loads = {
+        one["metadata"]["name"]: Load(free=_relevant(amounts_of(one["status"].get("allocatable", {}))), movable=_relevant({}), static={}, newest=[])
+        for one in nodes
+    }
     staying: dict[int, list[str]] = {}
     by_age: dict[str, list[tuple[str, str, Amounts]]] = {}
     for pod in (one for one in pods if occupies(one) and one["spec"]["nodeName"] in loads):
         metadata, node, requests = pod["metadata"], pod["spec"]["nodeName"], _relevant(pod_requests(pod["spec"]))
         name, load = f"{metadata['namespace']}/{metadata['name']}", loads[node]
         load["free"] = {resource: free - requests[resource] for resource, free in load["free"].items()}
+        if all(owner["kind"] not in ("DaemonSet", "Node") for owner in metadata.get("ownerReferences", ())):
+            load["movable"] = {resource: amount + requests[resource] for resource, amount in load["movable"].items()}
         if "kubernetes.io/config.mirror" in metadata.get("annotations", {}):
             load["static"][metadata["name"].removesuffix(f"-{node}")] = requests
         elif any(requests.values()) and pod["spec"].get("priority", 0) < CRITICAL:

@@ -24,3 +24,14 @@ def stored_once(hostvars: Mapping[str, Any], name: str) -> Any:
 def progress_of(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
     """The fields of `_maintenance.gates.progress.Progress`; empty in a run without gates, hooks and stops."""
     return (stored(hostvars, "localhost", "__progress") if "localhost" in hostvars else None) or {}
+
+
+def apply_state(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
+    """What playbooks/tasks/apply/stage.yml has recorded; empty outside of `apply`."""
+    return (stored(hostvars, "localhost", "__apply") if "localhost" in hostvars else None) or {}
+
+
+def is_skipped(hostvars: Mapping[str, Any]) -> bool:
+    """Whether `apply` is in a stage that is not due. Ansible cannot skip an imported playbook, so its plays get no hosts."""
+    state = apply_state(hostvars)
+    return bool(state) and state["stage"] not in (*state["checks"], *state.get("work", ()))

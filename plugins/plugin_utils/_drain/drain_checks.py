@@ -45,7 +45,7 @@ def check_unmanaged_pods(situation: Situation, emptied: Sequence[Host]) -> Itera
 def _without_destination(situation: Situation, drained: Sequence[Host]) -> Iterator[tuple[Host, ProtectedPods]]:
     """A budget lets only so many pods go until replacements are ready, and these need another node."""
     facts, living = _facts(situation), situation.request.cluster
-    if facts is None or living is None:
+    if facts is None or living is None or "joins first" in situation.request.procedure.aspects:
         return
     returning = [situation.hosts[host].name for host in situation.left_in_maintenance]
     usable = {node["name"] for node in living["nodes"] if node["ready"] or node["name"] in returning} - {host.name for host in situation.leaving}

@@ -39,6 +39,8 @@ def check_version(situation: Situation) -> Iterator[Problem]:
     living, inputs = situation.request.cluster, situation.inputs
     if living is None or not living["reachable"] or "cluster_kubernetes_version" in situation.refused_inputs:
         return
+    if "new version" in situation.request.procedure.aspects:
+        return
     # Without kubeadm-config, check_changes has the advice that helps.
     if not (living["documents"]["cluster"] or living["name"] or living["version"] or situation.request.restoration):
         return
@@ -100,6 +102,14 @@ def _dropped_address(situation: Situation) -> Iterator[Problem]:
         yield Problem(subject, f"is {given}, but the nodes use the virtual IP {old}", write)
 
 
+def check_endpoint_stays(situation: Situation) -> Iterator[Problem]:
+    """What only `change_endpoint` applies."""
+    living = situation.request.cluster
+    if living and not ("diagnosing" in situation.request.procedure.aspects and situation.with_old_endpoint):
+        yield from _changed_endpoint(situation, living["endpoint"])
+    yield from _dropped_address(situation)
+
+
 def check_changes(situation: Situation) -> Iterator[Problem]:
     """What can never change on an existing cluster; what another procedure applies is no problem, and drift tells of it."""
     living, inputs = situation.request.cluster, situation.inputs
@@ -115,9 +125,7 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
         "cluster_pod_subnets": (_networks(inputs.pod_subnets), _networks(living["pod_subnets"]), "the pod network cannot be changed"),
         "cluster_service_subnets": (_networks(inputs.service_subnets), _networks(living["service_subnets"]), "the Service network cannot be changed"),
     }
-    if not (diagnosing and situation.with_old_endpoint):
-        yield from _changed_endpoint(situation, living["endpoint"])
-    yield from _dropped_address(situation)
+    yield from check_endpoint_stays(situation)
     for name, (wanted, there, reason) in given.items():
         if wanted != there and name not in situation.refused_inputs:
             write = "write the cluster's value" if there else f"write {name}: []"

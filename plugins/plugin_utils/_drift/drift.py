@@ -12,7 +12,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 import yaml
@@ -103,21 +103,31 @@ class Drift(NamedTuple):
     """Why hosts that belong to the cluster could not be compared, by host."""
     addon_edits: addon_settings.Report = {}
 
-    @property
-    def rows(self) -> list[str]:
-        """The differences as they are printed, below the command that applies them; those of several hosts in one row."""
+    def said(self, rows: Callable[[Sequence[Difference]], list[str]]) -> list[str]:
+        """The differences as they are printed, below the command that applies them."""
         told = []
         for procedure in PROCEDURES:
-            found = [one for one in self.differences if one.procedure == procedure]
-            if found:
-                told.append(f"`ansible-playbook quorum.kubeadm.{procedure}` applies these changes:")
-                told += aligned((having, text) for text, having in _together(found).items())
+            if found := [one for one in self.differences if one.procedure == procedure]:
+                told += [f"`ansible-playbook quorum.kubeadm.{procedure}` applies these changes:", *rows(found)]
         return told + [f"{host} could not be compared: {why}" for host, why in self.not_compared.items()]
 
     @property
+    def rows(self) -> list[str]:
+        """Every difference; those of several hosts in one row."""
+        return self.said(each_difference)
+
+    @property
     def lines(self) -> list[str]:
-        """The rows with a heading; nothing where there is no difference."""
-        return ["Drift: the cluster differs from the inventory.", *(f"  {row}" for row in self.rows)] if self.rows else []
+        return with_heading(self.rows)
+
+
+def with_heading(rows: Sequence[str]) -> list[str]:
+    """Nothing where there is no difference."""
+    return ["Drift: the cluster differs from the inventory.", *(f"  {row}" for row in rows)] if rows else []
+
+
+def each_difference(found: Sequence[Difference]) -> list[str]:
+    return aligned((having, text) for text, having in _together(found).items())
 
 
 def _together(found: Sequence[Difference]) -> dict[str, list[str]]:

@@ -249,7 +249,7 @@ def _ca_certificate(situation: Situation) -> str:
     return "" if situation.course.initialise or found is None else found["ca_certificate"] or ""
 
 
-def _situation(request: Request) -> tuple[Situation, Sequence[Problem]]:
+def situation_of(request: Request) -> tuple[Situation, Sequence[Problem]]:
     """The situation, and what is wrong with single inputs."""
     read = read_inputs(request.variables)
     if not request.groups.control_planes:
@@ -264,7 +264,7 @@ def prepared(request: Request, files: ControllerFiles) -> Request:
     try:
         return replace(procedure.prepare(replace(request, postpones_downloads=True), files), postpones_downloads=False)
     except Postponed:
-        situation, of_inputs = _situation(replace(request, cluster=None))
+        situation, of_inputs = situation_of(replace(request, cluster=None))
     found, _is_postponed = run_checks(situation, (check for check in checks_of(procedure) if check in WITHOUT_CLUSTER))
     if of_inputs or found:
         raise RefusedPlan([*of_inputs, *found], procedure)
@@ -279,7 +279,7 @@ def make_plan(request: Request) -> Plan:
 
 
 def _plan(request: Request) -> Plan:
-    situation, of_inputs = _situation(request)
+    situation, of_inputs = situation_of(request)
     situation, not_applied = as_the_proxies_have_it(situation)
     situation, not_forwarded = set_aside(situation)
     found, is_postponed = run_checks(situation, checks_of(request.procedure))

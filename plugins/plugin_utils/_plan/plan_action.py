@@ -34,6 +34,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
@@ -124,14 +125,13 @@ class ActionModule(ControllerAction):
             request = self._request(arguments, task_vars)
             procedure, hosts = request.procedure, request.hosts
             request = prepared(request, files)
-            plan = make_plan(request)
+            plan = self._plan(request, task_vars)
             rules = read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
         except RefusedPlan as refused:
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
             text = str(refused)
-            # Only a playbook that plans again, after a part of its work, passes `everybody`.
-            if "everybody" in task_vars or task_vars.get("__round", {}).get("history", {}).get("applied"):
+            if self._has_begun(task_vars):
                 text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
             return refuse(text, len(refused.problems))
         if procedure.gives_steps:
@@ -144,6 +144,13 @@ class ActionModule(ControllerAction):
         if TAKEOVER in procedure.words:
             result["options"] = options_of(request, context.CLIARGS.get("subset") or "")
         return hidden({**result, "rules": asdict(rules)} if rules else result)
+
+    def _plan(self, request: Request, _task_vars: dict[str, Any]) -> Plan:
+        return make_plan(request)
+
+    def _has_begun(self, task_vars: dict[str, Any]) -> bool:
+        """Only a playbook that plans again, after a part of its work, passes `everybody`."""
+        return bool("everybody" in task_vars or task_vars.get("__round", {}).get("history", {}).get("applied"))
 
     def _etcd_hosts(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
         """The group etcd, if the topology uses it; the plan says what is wrong with that input."""

@@ -35,6 +35,8 @@ Aspect = Literal[
     "new key",
     "new settings",
     "new endpoint",
+    "new version",
+    "joins first",
     "new certificates",
     "restoring",
     "requests",
@@ -47,6 +49,7 @@ whether its nodes can be worked on one after the other; whether its API servers 
 With `diagnosing`, the checks pass over what damage explains, since the procedure reports its cause.
 With `new settings`, members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited.
 With `new endpoint`, the inventory's endpoint may be another one than the cluster has. With `new certificates`, expired ones are its work, and so no obstacle.
+With `new version`, so may its version. With `joins first`, a worker joins before any drain, so pods need not have another node yet.
 With `requests` and `tolerations`, those of running pods are read, if the cluster has reservations or a budget for a lost node.
 With `restoring`, no Helm release is applied: they are in the snapshot, and the inventory may be what has destroyed one."""
 Check = Callable[["Situation"], Iterator[Problem]]

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import CHOSEN_BY, REMOVE, STOP_AFTER, STOP_BEFORE, STOP_WORDS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.procedure import CHANGE_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
@@ -69,6 +70,7 @@ PROCEDURES = {
         SUSPEND_NODE,
         RESUME_NODE,
         USER_KUBECONFIG,
+        APPLY,
     )
 }
 

@@ -32,8 +32,8 @@ def read(path: Path) -> list[dict[str, Any]]:
 
 def plays_of(playbook: str) -> list[dict[str, Any]]:
     """The plays of a file in playbooks/, with those of the playbooks that it imports."""
-    entries = read(ROOT / "playbooks" / playbook)
-    return [play for entry in entries for play in ([entry] if "hosts" in entry else plays_of(arguments(entry, "import_playbook")))]
+    entries, folder = read(ROOT / "playbooks" / playbook), Path(playbook).parent
+    return [play for entry in entries for play in ([entry] if "hosts" in entry else plays_of(str(folder / arguments(entry, "import_playbook"))))]
 
 
 def tasks(entries: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:

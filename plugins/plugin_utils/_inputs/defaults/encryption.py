@@ -72,4 +72,4 @@ def protections(situation: Situation) -> Iterator[Protection]:
         yield off(NAME, f"{COST}: add `secrets` to cluster_encryption_resources")
     else:
         is_ready = (layouts and all(layouts)) or ("new settings" in situation.request.procedure.aspects and encryption.described(situation))
-        yield off(NAME, f"{COST}: run {'' if is_ready else '`ansible-playbook quorum.kubeadm.reconfigure`, and then '}{ROTATE}")
+        yield off(NAME, f"{COST}: run {ROTATE if is_ready else '`ansible-playbook quorum.kubeadm.apply`'}")

@@ -17,11 +17,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 
 # The playbooks that take the Lease and record their progress in it, but for remove_node.
 ROLLING = "change_endpoint etcd_defragment reboot reconfigure renew_certificates rollback rotate_ca rotate_encryption_key upgrade"
+# Those of them that `apply` runs.
+APPLIED = ("change_endpoint", "upgrade", "reconfigure", "rotate_encryption_key")
 READING = {"adopt bundle monitoring snapshot status support_archive user_kubeconfig verify": allowed("changes no node and no setting of the cluster")}
 REPLACING = {"reset restore": allowed("replaces the whole cluster")}
 REPAIRING = {"repair": allowed("recovery must be possible in every state")}
 ONE_AT_A_TIME = {
-    f"site {ROLLING} remove_node drill guide reset restore": refused("two runs could stop two control planes at once"),
+    f"apply site {ROLLING} remove_node drill guide reset restore": refused("two runs could stop two control planes at once"),
     "repair": allowed("reports the other run, and applies no remedy"),
     **READING,
 }
@@ -85,6 +87,7 @@ STATES = (
             "remove_node": continues(
                 "if this is the interrupted playbook, or if it removes only lost machines", lambda seen: _is_own(seen) or _only_forgets(seen)
             ),
+            "apply": continues("if it is one of the playbooks that `apply` runs", lambda seen: findings.left_by(seen) in APPLIED),
             "site": allowed("takes no node out of service, and keeps the record"),
             "drill guide": refused("a node may be out of service"),
             **REPLACING,
@@ -101,7 +104,7 @@ STATES = (
             "repair": continues("finds the causes that are left"),
             "site": allowed("joins the machines that a repair may wait for"),
             "remove_node": allowed("if it removes only lost machines", _only_forgets),
-            f"{ROLLING} drill guide": refused("a remedy may be half applied"),
+            f"apply {ROLLING} drill guide": refused("a remedy may be half applied"),
             **REPLACING,
             **READING,
         },
@@ -116,7 +119,7 @@ STATES = (
             "restore": continues("keeps the restored data once an API server has served it"),
             "site": allowed("if the restored API server is ready", _serves),
             "remove_node": allowed("if it removes only lost machines", _only_forgets),
-            f"{ROLLING} drill guide": refused("the cluster is incomplete"),
+            f"apply {ROLLING} drill guide": refused("the cluster is incomplete"),
             "reset": allowed("replaces the whole cluster"),
             **REPAIRING,
             **READING,
@@ -128,7 +131,7 @@ STATES = (
         "Run `site`, which releases the Lease. After `reset`, repeat `reset`, or run `site` to keep the cluster.",
         findings.interrupted_borrower,
         {
-            "site drill reset": allowed("starts from what it finds, and releases the Lease"),
+            "apply site drill reset": allowed("starts from what it finds, and releases the Lease"),
             f"{ROLLING} remove_node guide restore": allowed("the Lease has no record to lose"),
             **REPAIRING,
             **READING,
@@ -140,7 +143,7 @@ STATES = (
         "Run `upgrade`.",
         findings.mixed_versions,
         {
-            "upgrade": continues("visits the nodes that are left"),
+            "apply upgrade": continues("visits the nodes that are left"),
             "rollback": continues("takes a patch release back, and explains why it cannot undo a minor version"),
             "site reconfigure": allowed("leaves each member's version as it is"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
@@ -155,6 +158,7 @@ STATES = (
         "Run `upgrade` or `rollback`.",
         findings.on_trial,
         {
+            "apply": refused("only you decide whether the trial becomes final"),
             "upgrade rollback": continues("finishes the trial, or takes it back"),
             "site reconfigure": allowed("works with the old version, and keeps the control planes on trial"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
@@ -171,6 +175,7 @@ STATES = (
         {
             "upgrade": continues("if `-e upgrade_trial` says whether to extend or to finish the trial", is_finish_meant),
             "rollback": continues("takes the trial back"),
+            "apply": refused("only you decide whether the trial becomes final"),
             "site reconfigure": allowed("works with the old version"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
             **REPLACING,
@@ -186,7 +191,7 @@ STATES = (
         findings.open_rotation,
         {
             "rotate_ca": continues("makes the next stage"),
-            "site change_endpoint reconfigure renew_certificates upgrade": refused("kubeadm would write kubeconfigs with only one of the CAs"),
+            "apply site change_endpoint reconfigure renew_certificates upgrade": refused("kubeadm would write kubeconfigs with only one of the CAs"),
             "rollback": allowed("if it takes back a trial, which needs no kubeadm", _runs_no_kubeadm),
             "remove_node": allowed("the rotation cannot finish while a lost control plane is a member"),
             "drill guide etcd_defragment reboot rotate_encryption_key": allowed("issues no certificate"),
@@ -202,7 +207,7 @@ STATES = (
         findings.missed_rotation,
         {
             "rotate_ca": continues("gives the worker the new CA"),
-            "site change_endpoint drill guide etcd_defragment reboot reconfigure renew_certificates rotate_encryption_key upgrade": refused(
+            "apply site change_endpoint drill guide etcd_defragment reboot reconfigure renew_certificates rotate_encryption_key upgrade": refused(
                 "its kubelet cannot connect"
             ),
             "rollback": allowed("if it takes back a trial, in which workers have no part", _runs_no_kubeadm),
@@ -219,6 +224,7 @@ STATES = (
         findings.old_endpoint,
         {
             "change_endpoint": continues("removes the old endpoint"),
+            "apply": continues("if the change was interrupted", lambda seen: findings.left_by(seen) == "change_endpoint"),
             "site reconfigure": refused("it would remove the old port or names while clients use them"),
             "drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca rotate_encryption_key upgrade": allowed(
                 "keeps the old port and names"
@@ -235,7 +241,7 @@ STATES = (
         findings.half_rotated_key,
         {
             "rotate_encryption_key": continues("rewrites the objects, and removes the old key"),
-            "site reconfigure": allowed("gives a new control plane all keys in use"),
+            "apply site reconfigure": allowed("gives a new control plane all keys in use"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca upgrade": allowed("changes no key"),
             **REPLACING,
             **REPAIRING,

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import plan_a
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, _situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, situation_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import matters
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.making import Maker
 
@@ -37,7 +37,7 @@ class ActionModule(plan_action.ActionModule):
         display = Display()
         try:
             request = self._request({**defaults, "procedure": "bundle"}, task_vars)
-            situation, of_inputs = _situation(request)
+            situation, of_inputs = situation_of(request)
             if problems := [*filter(matters, of_inputs), *problems_of(situation)]:
                 raise RefusedPlan(problems, request.procedure)
             with tempfile.TemporaryDirectory(dir=constants.DEFAULT_LOCAL_TMP) as scratch:

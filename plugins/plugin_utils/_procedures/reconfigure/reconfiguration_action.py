@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import drained, obstacles, reconfiguration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.summary import kubelet_lines
 
@@ -20,7 +21,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         drift = drift_action.compared(arguments, task_vars)
-        print_lines(drift.rows)
+        print_lines(by_input.shortened(drift, arguments["plan"]["inputs"], self._task.diff))
         in_the_way = obstacles(drift)
         if in_the_way:
             return {"failed": True, "msg": "\n".join(in_the_way)}

@@ -69,7 +69,7 @@ def closing(situation: Situation) -> list[str]:
     if owners := [path for path in flags if path and path != FILE]:
         return [f"Nothing was rotated: the API servers encrypt with {listed(owners)}, which {PREFIX}encryption_keys does not describe."]
     if not wanted and inputs.encryption_provider != IDENTITY:
-        return ["Nothing was rotated: Secrets are not encrypted yet. Run `ansible-playbook quorum.kubeadm.reconfigure`, and then this playbook again."]
+        return ["Nothing was rotated: Secrets are not encrypted yet. Run `ansible-playbook quorum.kubeadm.apply`."]
     if not any(said(providers) for providers in wanted.values()):
         given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
         then = f"Delete {listed(given)} from the inventory, and run" if given else "Run"

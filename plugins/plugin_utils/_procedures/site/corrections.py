@@ -12,9 +12,19 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 
 # Of a host's changes, so many are printed.
-SHOWN = 4
+SHOWN = 6
 # One of the many files that the lookup _host_program puts beside a program.
 PROGRAM_MODULE = re.compile(r"(/\S+)/ansible_collections/\S+\.py$")
+# What several changes of one program's files and units come to, by a pattern of those.
+PURPOSES = {
+    r"quorum-etcd-snapshots|etcd[-_]snapshots|libexec/quorum-kubeadm$": "schedule snapshots of etcd",
+    r"snapshot-uploads": "schedule uploads of archives",
+    r"quorum-renewal|/renewal\b": "schedule the renewal of certificates",
+    r"quorum-shutdown|/shutdown\b": "set up the orderly shutdown",
+    r"quorum-metrics|/metrics\b": "expose metrics",
+    r"api-health": "set up the health reporter",
+    r"forwarder": "forward ports",
+}
 # The work that host_differences does not predict, with the variables in which its tasks register their results.
 ON_HOSTS = {
     "restore root's kubeconfig, or clean up after an interrupted kubeadm init": ("kubeadm_init_result",),
@@ -68,11 +78,17 @@ def completed(predicted: Sequence[Correction], plan: Mapping[str, Any], has_chan
     return [*of_hosts(changes), *(one for one in predicted if not one["hosts"]), *further]
 
 
+def _by_purpose(changes: Sequence[str]) -> list[str]:
+    """A single change of a program is named as it is."""
+    purposes = [next((purpose for pattern, purpose in PURPOSES.items() if re.search(pattern, change)), "") for change in changes]
+    return list(dict.fromkeys(purpose if purpose and purposes.count(purpose) > 1 else change for purpose, change in zip(purposes, changes, strict=True)))
+
+
 def rows(corrections: Sequence[Correction]) -> list[str]:
     """Corrections as they are printed."""
     alike: dict[str, list[str]] = {}
     for one in corrections:
-        changes = list(dict.fromkeys(PROGRAM_MODULE.sub(r"Python modules in \1", change) for change in one["changes"]))
+        changes = _by_purpose(list(dict.fromkeys(PROGRAM_MODULE.sub(r"Python modules in \1", change) for change in one["changes"])))
         more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
         alike.setdefault("; ".join([*changes[:SHOWN], *more]), []).extend(one["hosts"] or ["the cluster"])
     return aligned((hosts, text) for text, hosts in alike.items())

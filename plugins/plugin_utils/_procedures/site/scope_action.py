@@ -19,12 +19,13 @@ class ActionModule(ControllerAction):
         "plan": {"type": "dict"},
         "differences_variable": {"type": "str", "default": "__site_compared"},
         "releases": {"type": "list", "elements": "dict", "default": []},
+        "quiet": {"type": "bool", "default": False},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         run = [str(host) for host in task_vars["ansible_play_hosts_all"]]
         compared = registered(task_vars, run, arguments["differences_variable"], "differences")
         differences = {host: list(result["differences"]) for host, result in compared.items()}
-        print_lines(summary(differences))
+        print_lines([] if arguments["quiet"] else summary(differences))
         hosts = scope(arguments["plan"], run, differences)
         return {"changed": False, "hosts": hosts, "corrections": [*of_hosts(differences), *of_releases(arguments["releases"])]}

@@ -11,6 +11,8 @@ from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import with_heading
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import PLAYBOOK, protection_lines, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
@@ -31,7 +33,7 @@ class ActionModule(ControllerAction):
 
         plan, check_mode = arguments["plan"], self._task.check_mode
         # What has left the cluster is compared with nothing.
-        differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
+        differing = [] if plan["closing"] else with_heading(by_input.shortened(drift_action.compared(arguments, task_vars), plan["inputs"], self._task.diff))
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
         done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
         # Only `site` passes its corrections. What a restore has brought back is for `verify` to tell.

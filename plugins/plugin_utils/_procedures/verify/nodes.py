@@ -142,7 +142,7 @@ def _encryption(evidence: Evidence) -> Iterator[Check]:
         yield Check(name, None, NOT_CHECKED)
         return
     problems = _together((host, told["problem"]) for host, told in evidence.encryption.items() if not told["in_force"])
-    advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+    advice = "run `ansible-playbook quorum.kubeadm.apply`"
     if any(one["flag"] == FILE and not one["layout"] for found in evidence.found.values() if (one := found.get("encryption"))):
         advice = RUN_REPAIR
     fine = _listed(f"{resource} by {said(providers) or 'nothing'}" for resource, providers in described.items())

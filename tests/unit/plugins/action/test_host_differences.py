@@ -41,7 +41,7 @@ def test_which_modules_members_are_compared_by(tmp_path):
     (tmp_path / "plan.json").write_text(json.dumps({"planned": planned}))
     (tmp_path / "action_plugins").mkdir()
     (tmp_path / "action_plugins/listing.py").write_text(LISTING)
-    (shipped,) = (play for play in read(ROOT / "playbooks/site_plan.yml") if play["name"] == "Compare the hosts with the plan")
+    (shipped,) = (play for play in read(ROOT / "playbooks/tasks/site/comparison.yml") if play["name"] == "Compare the hosts with the plan")
     tasks = [
         {"listing": {"file": str(ROOT / "playbooks/tasks/site/compared.yml")}, "register": "found_there"},
         {"debug": {"msg": "{{ inventory_hostname }}: {{ (found_there.differences or found_there.asked) | join(', ') }}."}},

@@ -57,7 +57,7 @@ def test_the_same_as_for_each_by_itself(tmp_path, case):
     (tmp_path / "plan.json").write_text(json.dumps({"planned": planned}))
     (tmp_path / "action_plugins").mkdir()
     (tmp_path / "action_plugins/recording.py").write_text(PRELOAD + RECORDING)
-    (shipped,) = (play for play in read(ROOT / "playbooks/site_plan.yml") if play["name"] == "Compare the hosts with the plan")
+    (shipped,) = (play for play in read(ROOT / "playbooks/tasks/site/comparison.yml") if play["name"] == "Compare the hosts with the plan")
     steps = [
         {"quorum.kubeadm._plan": {"step": "expectations", "file": str(COMPARED)}, "run_once": True, "register": "once"},
         {"name": "together", "recording": {"file": str(COMPARED), "expected_variable": "once"}},

@@ -189,7 +189,7 @@ def test_the_action_fails_by_what_hosts_have_registered(capsys: pytest.CaptureFi
     assert "value: https://id.example.org" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("path", "position"), [("site_plan.yml", 1), ("tasks/upgrade/one_version.yml", 0)])
+@pytest.mark.parametrize(("path", "position"), [("tasks/site/comparison.yml", 0), ("tasks/upgrade/one_version.yml", 0)])
 def test_the_check_comes_before_any_change(path: str, position: int) -> None:
     plays = yaml.safe_load((Path(__file__).parents[4] / "playbooks" / path).read_text())
     assert plays[position]["ansible.builtin.import_playbook"].endswith("preserve.yml")

@@ -9,7 +9,7 @@ import dataclasses
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import ADVERTISED, FLAGS, NODE_IP, PEER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import _situation, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import situation_of, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.address import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import of_situation
 
@@ -41,7 +41,7 @@ def causes(found, cluster=None, etcd_hosts=(), limit=None, **options):
     variables = {**asked.variables, **dict.fromkeys(etcd_hosts, asked.variables["cp1"])}
     asked = dataclasses.replace(asked, variables=variables, etcd_hosts=etcd_hosts)
     make_plan(asked)
-    return list(diagnose(of_situation(_situation(dataclasses.replace(asked, run=frozenset(limit or asked.hosts)))[0])))
+    return list(diagnose(of_situation(situation_of(dataclasses.replace(asked, run=frozenset(limit or asked.hosts)))[0])))
 
 
 @pytest.mark.parametrize(("begun", "tasks", "hosts"), [(False, "address_files.yml", ("cp1", "cp2", "w1")), (True, "address_cluster.yml", SIX)])

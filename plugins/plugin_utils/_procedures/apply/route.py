@@ -1,0 +1,139 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first plan of `apply`: what the cluster needs, and what of it can be checked before the first change."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import drain_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, situation_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import SKIP_DRAIN
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.findings import left_by
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.table import APPLIED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply import needs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.checks import check_upgrade_path
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
+
+# For a cluster that gets another version first, with whose settings `site` cannot be planned now.
+BEFORE_UPGRADE = replace(
+    APPLY,
+    aspects=APPLY.aspects | {"new version"},
+    checks=(lambda situation: check_upgrade_path(needs.seen_by(UPGRADE, situation)),),
+)
+# For one whose hosts `site` would misjudge: they have the old endpoint's daemons, or are in the middle of a visit.
+BEFORE_CHANGE = replace(BEFORE_UPGRADE, aspects=BEFORE_UPGRADE.aspects - {"machines"} | {"new endpoint"})
+
+
+class Route(TypedDict):
+    """What the later stages of playbooks/apply.yml are told."""
+
+    checks: list[str]
+    """The stages before the outline that are due."""
+    needed: list[str]
+    """The procedures that are due whatever the comparison of the hosts finds."""
+    held_version: str
+    """The cluster's version, with which all stages before the upgrade are planned; empty if it stays."""
+    joins: list[str]
+    """The plan of `site`, as it is printed."""
+    joining: list[str]
+    joins_first: bool
+    """Whether the hosts have to join before the rolling procedures. Otherwise they join last, and need no visit."""
+    joins_before_drains: bool
+    settings_refusal: list[str]
+    """Why `reconfigure` cannot begin, should it be due."""
+    new_version: str
+    new_endpoint: str
+
+
+def with_version(request: Request, version: str) -> Request:
+    held = {f"{PREFIX}kubernetes_version": version, f"{PREFIX}upgrade_path": None}
+    return replace(request, variables={host: {**own, **held} for host, own in request.variables.items()}) if version else request
+
+
+def _settings(request: Request, site: Plan) -> tuple[dict[str, Any], list[str]]:
+    """The plan of `reconfigure` if it describes other files than that of `site`, as it does when it turns a default on; or why there is none."""
+    try:
+        plan = make_plan(replace(request, procedure=RECONFIGURE, said=frozenset()))
+    except RefusedPlan as refused:
+        return {}, [str(problem) for problem in refused.problems]
+
+    def described(one: Plan) -> list[Any]:
+        return [one["inputs"], one["kubeadm"], [(node["init_configuration"], node["patches"], node["files"]) for node in one["nodes"].values()]]
+
+    return ({} if described(plan) == described(site) else {"settings": plan}), []
+
+
+def _site(request: Request, situation: Situation, held: str) -> Plan | None:
+    """None if only the new version makes the inventory valid: a flag may be new, or the old bundle gone."""
+    try:
+        return make_plan(with_version(request, held))
+    except RefusedPlan:
+        if not held or needs.completes_cluster(situation):
+            raise
+        return None
+
+
+def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
+    """The plan of `site` as far as there can be one, with the route as `apply`. Raises RefusedPlan."""
+    situation, problems = situation_of(replace(request, postpones_downloads=False))
+    exists = not problems and situation.configured_version is not None and not situation.course.initialise
+    interrupted = left_by(situation) if exists and left_by(situation) in APPLIED else ""
+    moves, upgrades = exists and needs.changes_endpoint(situation), exists and needs.upgrades(situation)
+    is_mixed = exists and situation.upgrade_under_way
+    held = situation.configured_version or "" if upgrades and not is_mixed and interrupted != UPGRADE.name else ""
+    held = "" if held == situation.inputs.kubernetes_version else held
+    completes = exists and needs.completes_cluster(situation)
+
+    if moves or ((interrupted or is_mixed) and not completes):
+        site, plan = None, make_plan(replace(request, procedure=BEFORE_CHANGE))
+    else:
+        site = _site(request, situation, held)
+        plan = site or make_plan(replace(request, procedure=BEFORE_UPGRADE))
+    settings, refusal = _settings(with_version(request, held), site) if site and exists and not completes else ({}, [])
+
+    # A procedure that continues has passed its checks before.
+    checks_upgrade = upgrades and not completes and not (moves and check_mode) and not (interrupted or is_mixed)
+    looks_again = (checks_upgrade or moves) and not (moves and check_mode)
+    due = {"change_endpoint": moves, "check_upgrade": checks_upgrade, "look_again": looks_again, "compare": site is not None, "outline": True}
+    grows = exists and (completes or needs.adds_control_planes(situation))
+    needed = {
+        "upgrade": upgrades,
+        # The defaults depend on the version, and the settings on the members.
+        "reconfigure": upgrades or grows or bool(exists and situation.left_in_maintenance) or interrupted == RECONFIGURE.name,
+        "rotate_encryption_key": exists and needs.encrypts(situation),
+    }
+    route = Route(
+        checks=[stage for stage, is_due in due.items() if is_due],
+        needed=[name for name, is_due in needed.items() if is_due],
+        held_version=held,
+        joins=plan["summary"],
+        joining=[*plan["joining"], *plan["registering"], *(member["host"] for member in plan["etcd"]["joining"])],
+        joins_first=grows,
+        joins_before_drains=exists and bool(plan["joining"]) and not needs.has_room_for_drains(situation),
+        settings_refusal=refusal,
+        new_version=situation.inputs.kubernetes_version if upgrades else "",
+        new_endpoint=situation.endpoint_host_port if moves else "",
+    )
+    return {**plan, **settings, "summary": [], "apply": route}
+
+
+def upgrade_check(request: Request) -> dict[str, Any]:
+    """The plan of the upgrade before anything has changed. Pods that have no other node are no obstacle if a worker can join first."""
+    situation, _problems = situation_of(request)
+    may_join = any(host.in_run and host.state == "clean" and not host.control_plane for host in situation.nodes)
+    plan = make_plan(replace(request, procedure=replace(request.procedure, aspects=request.procedure.aspects | {"joins first"})) if may_join else request)
+    visited = [host for host in all_hosts(plan["order"]) if host in plan["todo"]]
+    drained = [host for host in visited if plan["drains"] and host in plan["nodes"]]
+    lacks_nodes = not situation.said(SKIP_DRAIN) and any(drain_checks.check_destinations(situation, [situation.hosts[host] for host in drained]))
+    told = {"lines": plan["summary"], "visited": visited, "drains": bool(drained), "lacks_nodes": lacks_nodes}
+    return {**plan, "summary": [], "apply": {"upgrade": told}}
