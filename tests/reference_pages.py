@@ -70,6 +70,11 @@ MEANINGS = {
     "restore_again": (NO, "Whether to begin with the snapshot although an earlier restore has not ended. What was written since is lost."),
     "restore_identity": ("", "The file on the controller with the secret age key. Required for an uploaded archive."),
     "restore_over": ("", "The cluster's name, as confirmation. Required if the cluster still runs."),
+    "user_kubeconfig_days": ("`7`", "Days for which a new certificate is valid, at most 365. It cannot be revoked."),
+    "user_kubeconfig_file": ("`NAME.kubeconfig`", "The file on the controller. Only this user's kubeconfig for this cluster is replaced."),
+    "user_kubeconfig_groups": ("none", "The groups in the certificate: a list, or names separated by commas."),
+    "user_kubeconfig_name": ("required", "The name of [the user](operations/kubeconfig.md)."),
+    "user_kubeconfig_role": ("`view`", "The ClusterRole that the user gets in all namespaces."),
     "skip_drain": (NO, "Whether to drain no node. Pods are then interrupted where they are, whatever their budgets say."),
     "snapshot_encrypt": (
         "`true`; without a vault password, `false` in a default directory that has no encrypted archive",

@@ -52,6 +52,39 @@ options:
         description: Fields of kubeadm's InitConfiguration. Of these, C(nodeRegistration.taints) counts, the taints of a control plane, and those flags.
         type: dict
         default: {}
+  user_access:
+    description: Bind a ClusterRole to a user, and return a C(kubeconfig) for that user. The task needs C(no_log).
+    type: dict
+    suboptions:
+      name:
+        description: The user's name.
+        type: str
+        required: true
+      groups:
+        description: The groups in the certificate.
+        type: list
+        elements: str
+        default: []
+      role:
+        description: A ClusterRole that exists. It replaces the one that an earlier run has bound to this user.
+        type: str
+        required: true
+      days:
+        description: How long the certificate is valid.
+        type: int
+        required: true
+      issue:
+        description: Whether a kubeconfig is made. In check mode none is.
+        type: bool
+        default: true
+      cluster_configuration:
+        description: Fields of kubeadm's ClusterConfiguration (v1beta4).
+        type: dict
+        default: {}
+      init_configuration:
+        description: Fields of kubeadm's InitConfiguration (v1beta4) for this node.
+        type: dict
+        default: {}
 """
 
 EXAMPLES = r"""
@@ -60,12 +93,12 @@ EXAMPLES = r"""
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import run_step
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_upload, node_registration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.steps import kubeadm_upload, node_registration, user_access
 
 
 def main() -> None:
     """Entry point."""
-    run_step(SilentModule, kubeadm_upload=kubeadm_upload.STEP, node_registration=node_registration.STEP)
+    run_step(SilentModule, kubeadm_upload=kubeadm_upload.STEP, node_registration=node_registration.STEP, user_access=user_access.STEP)
 
 
 if __name__ == "__main__":
