@@ -132,6 +132,18 @@ options:
         type: str
         choices: [present, absent]
         default: present
+  serving_units:
+    description: Disable the units that would bring traffic back to a suspended node, or enable them again.
+    type: dict
+    suboptions:
+      enabled:
+        description: Whether the health reporter and the renewal timer run, now and after a boot.
+        type: bool
+        required: true
+      keepalived:
+        description: Whether keepalived is among the units. It is not started.
+        type: bool
+        default: false
 """
 
 EXAMPLES = r"""
@@ -148,6 +160,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps 
     maintenance_gate,
     node_serving,
     pending_hook,
+    serving_units,
 )
 
 
@@ -161,6 +174,7 @@ def main() -> None:
         maintenance_gate=maintenance_gate.STEP,
         node_serving=node_serving.STEP,
         pending_hook=pending_hook.STEP,
+        serving_units=serving_units.STEP,
     )
 
 

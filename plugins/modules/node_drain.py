@@ -43,8 +43,9 @@ options:
       - V(left) reverts this collection's changes, waits until the evicted workloads run again, and then removes the mark.
       - V(moved) only waits until the evicted workloads run on other nodes. Use it before this one leaves the cluster. An unschedulable pod is only a
         warning if its workload has a ready pod on a node that stays, or if it can run on none of those.
+      - V(suspended) cordons the node and marks it so that V(left) fails. V(resumed) removes only that mark.
     type: str
-    choices: [entered, drained, left, moved]
+    choices: [entered, drained, left, moved, suspended, resumed]
     required: true
   run:
     description: An identifier of the run, stored in the mark. A drain that an earlier run left running stops when the identifier changes.
@@ -175,7 +176,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "node": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": ["entered", "drained", "left", "moved"], "required": True},
+            "state": {"type": "str", "choices": ["entered", "drained", "left", "moved", "suspended", "resumed"], "required": True},
             "run": {"type": "str", "default": "by hand"},
             "evict_unmanaged": {"type": "bool", "default": False},
             "ignore_admission": {"type": "bool", "default": False},
@@ -204,6 +205,8 @@ def main() -> None:
             result = drain.leave(module.check_mode, given["booted"], given["keep_mark"])
         elif given["state"] == "moved":
             result = drain.moved(module.check_mode)
+        elif given["state"] in ("suspended", "resumed"):
+            result = drain.set_suspended(given["state"] == "suspended", module.check_mode)
         else:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
         # Not before the drain: until then the node may have the only pod that a load balancer can reach.

@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain i
     DAEMON_SETS,
     EVICTED,
     MAINTENANCE_ANNOTATIONS,
+    SUSPENDED,
     Pod,
     Workload,
     controller,
@@ -231,6 +232,19 @@ class Drain:
             )
         return {"changed": False, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in self.annotations(node)}
 
+    def set_suspended(self, wanted: bool, check_mode: bool) -> dict[str, Any]:
+        """Keep a node in maintenance, or allow it to leave."""
+        node = self.look()
+        annotations = self.annotations(node)
+        changed = (SUSPENDED in annotations) is not wanted
+        if changed and not check_mode:
+            if wanted:
+                # It has no cordon yet if its drain was skipped.
+                self.cordon(node, {MAINTENANCE: self.run, SUSPENDED: self.run})
+            else:
+                self.patch({SUSPENDED: None})
+        return {"changed": changed, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in annotations}
+
     def await_return(self, annotations: dict[str, str]) -> None:
         """Raise Refused unless the evicted workloads become as ready as they were."""
         missing = self.missing_at_last(annotations)
@@ -244,6 +258,8 @@ class Drain:
         """Let pods back, wait for those that were evicted and for the DaemonSets, and take the marks off."""
         node = self.look()
         annotations = self.annotations(node)
+        if SUSPENDED in annotations and not check_mode:
+            raise Refused(f"{self.node} is suspended: only quorum.kubeadm.resume_node returns it to service")
         ours = CORDONED_BY in annotations
         others = bool(node["spec"].get("unschedulable")) and not ours
         changed = any(name in annotations for name in MAINTENANCE_ANNOTATIONS) or bool(excluded_for(node))

@@ -19,7 +19,9 @@ CORDONED_BY = f"{OURS}cordoned-by"
 EVICTED = f"{OURS}evicted"
 # Of a node: the DaemonSets, as namespace/name and separated by spaces, whose pods were ready there before the maintenance.
 DAEMON_SETS = f"{OURS}daemon-sets"
-MAINTENANCE_ANNOTATIONS = (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS)
+# Of a node that stays in maintenance until its owner resumes it: the run that suspended it.
+SUSPENDED = f"{OURS}suspended"
+MAINTENANCE_ANNOTATIONS = (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS, SUSPENDED)
 # Of a pod that was taken out of its ReplicaSet to be replaced first, JSON: name and uid of the ReplicaSet, and the label REVISION.
 RELEASED = f"{OURS}released"
 REVISION = "pod-template-hash"

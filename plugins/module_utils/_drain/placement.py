@@ -19,7 +19,7 @@ from math import ceil
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.local_volumes import NodeIndex
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import CORDONED_BY, controller
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import CORDONED_BY, SUSPENDED, controller
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.topology_spread import Constraint, Spread, strict_constraints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
@@ -184,9 +184,9 @@ class Placement:
         name, spec, annotations = node["metadata"]["name"], node.get("spec", {}), node["metadata"].get("annotations", {})
         bit = self._bit.setdefault(name, 1 << len(self._bit))
         self.labels[name], self._allocatable[name] = node["metadata"].get("labels", {}), amounts_of(node.get("status", {}).get("allocatable", {}))
-        # A node that an interrupted run has left out of service is put back first.
+        # A node that an interrupted run has left out of service is put back first, unless it is suspended.
         passing = (CORDON, *(DOWN if MAINTENANCE in annotations else ()))
-        self._cordoned |= bit if spec.get("unschedulable") and CORDONED_BY not in annotations else 0
+        self._cordoned |= bit if spec.get("unschedulable") and (CORDONED_BY not in annotations or SUSPENDED in annotations) else 0
         for taint in spec.get("taints", []):
             if taint["effect"] != "PreferNoSchedule" and taint["key"] not in passing:
                 self._tainted[taint["key"], taint.get("value", ""), taint["effect"]] |= bit

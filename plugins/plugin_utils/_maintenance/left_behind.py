@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes that are down and excluded by --limit: when a procedure can go on without them, and how they catch up later."""
+"""Nodes that are down or suspended, and excluded by --limit: when a procedure can go on without them, and how they catch up later."""
 
 from __future__ import annotations
 
@@ -43,7 +43,9 @@ def planned(situation: Situation) -> LeftBehind:
     hosts, notice = [host.host for host in situation.left_behind], ""
     if hosts:
         is_left, it_is = ("is", "it is") if len(hosts) == 1 else ("are", "they are")
-        notice = f"{listed(hosts)} {is_left} left behind: not Ready, and excluded by --limit. When {it_is} back, run `{_catch_up_command(situation)}`."
+        suspended = [host for host in situation.left_behind if host in situation.suspended]
+        why = "not Ready" if not suspended else "suspended" if len(suspended) == len(hosts) else "suspended or not Ready"
+        notice = f"{listed(hosts)} {is_left} left behind: {why}, and excluded by --limit. When {it_is} back, run `{_catch_up_command(situation)}`."
         notice = situation.request.procedure.left_behind_notice(situation, notice)
     return LeftBehind(hosts=hosts, nodes=[host.name for host in situation.left_behind], notice=notice)
 
@@ -51,7 +53,7 @@ def planned(situation: Situation) -> LeftBehind:
 def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """A control plane that is down is no obstacle to work on workers. Another control plane may stop only if etcd has a majority without both."""
     down = [host.host for host in situation.left_behind if host.control_plane]
-    stopping = [host for host in visited if host.control_plane and host.found]
+    stopping = [host for host in visited if host.control_plane and host.found and host not in situation.suspended]
     if not down or not stopping:
         return
     procedure, living = situation.request.procedure, situation.request.cluster
@@ -71,8 +73,8 @@ def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
 
 def check_last_proxy(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """The virtual IP needs another proxy while the one that has it is out of service."""
-    down = [host.host for host in situation.left_behind if situation.proxies_left_out.get(host.host) is False]
-    up = [host for host in situation.proxies if situation.proxies_left_out.get(host.host, True)]
+    up = [host for host in situation.proxies if situation.proxies_left_out.get(host.host, True) and host not in situation.suspended]
+    down = [host.host for host in situation.left_behind if situation.is_proxy(host) and host not in up]
     if situation.endpoint_type.floating and down and len(up) == 1 and up[0] in visited:
         yield Problem(
             up[0].host,

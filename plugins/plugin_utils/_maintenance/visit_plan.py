@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation imp
 def _visit(host: Host, situation: Situation) -> PlannedVisit:
     walk, leaves = situation.order["control_planes"], host in situation.leaving
     names = {other.host: other.name for other in [*situation.nodes, *situation.leaving]} if host.control_plane else {}
-    others = [other for other in walk if other != host.host and other in situation.hosts]
+    others = [other for other in walk if other != host.host and other in situation.hosts and situation.hosts[other] not in situation.suspended]
     ready = [other for other in others for found in [situation.hosts[other].found] if found and found["api_ready"]]
     mover = situation.endpoint_type.floating and host.host in situation.endpoint_type.proxies(situation.inventory)
     # Nobody takes what the only one gives away, and kubeadm itself asks the endpoint.
@@ -66,13 +66,14 @@ def _drains(situation: Situation) -> bool:
 
 def _notes(situation: Situation) -> dict[str, str]:
     """What sets a node apart when nodes are visited one after the other."""
+    suspended = [host.host for host in situation.suspended]
     unreported = [host.host for host in situation.control_planes if asks_reporters(situation) and host.found and not runs_reporter(host)]
     said = [
         (situation.etcd_leader, "etcd leader"),
         (situation.active_router, "holds the virtual IP"),
         *((host, IS_ENDPOINT) for hosts in endpoint_hosts(situation) if len(hosts) == 1 for host in hosts),
-        *((host, "was left out of service by an earlier run") for host in situation.left_in_maintenance),
-        *((host, "cannot leave the load balancer until site has started its health reporter") for host in unreported),
+        *((host, "is suspended" if host in suspended else "was left out of service by an earlier run") for host in situation.left_in_maintenance),
+        *((host, "cannot leave the load balancer until site has started its health reporter") for host in unreported if host not in suspended),
         *situation.request.procedure.notes(situation).items(),
     ]
     return {

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import REMOVE, TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
@@ -29,10 +30,13 @@ def options_of(request: Request, limit: str) -> str:
 def warn_of_nodes_left(situation: Situation) -> Iterator[str]:
     """Nodes that an earlier run has left out of service, and that this one does not put back."""
     living, lease = situation.request.cluster, situation.lease
+    for host in situation.suspended:
+        if not (host.in_run and situation.request.procedure.walks):
+            yield f"{host.host} is suspended. `{resume_command(host.host)}` returns it to service."
     if living is None or (lease and lease["run"] and situation.request.lease_verdict != "dead"):
         return  # they may be worked on
     put_back = [situation.hosts[host].name for host in situation.left_in_maintenance] if situation.request.procedure.walks else []
-    gone = [*put_back, *(host.name for host in situation.leaving)]
+    gone = [*put_back, *(host.name for host in (*situation.leaving, *situation.suspended))]
     left = [node["name"] for node in living["nodes"] if MAINTENANCE in node["annotations"] and node["name"] not in gone]
     # Whoever works on one node after the other puts them back first; this one changes nothing else on a worker.
     procedure = PROCEDURES.get(lease["procedure"]) if lease else None

@@ -13,6 +13,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, ProcedureLease
@@ -116,10 +117,17 @@ class Situation:
         return [host.host for host in self.nodes if host.in_run and host.name in marked]
 
     @cached_property
+    def suspended(self) -> list[Host]:
+        """The nodes that stay in maintenance until `resume_node`. The table of states keeps them out of the runs of other rolling procedures."""
+        nodes = self.request.cluster["nodes"] if self.request.cluster else []
+        marked = [node["name"] for node in nodes if SUSPENDED in node["annotations"]]
+        return [host for host in self.nodes if host.name in marked]
+
+    @cached_property
     def left_behind(self) -> list[Host]:
-        """The nodes that are not Ready and that --limit excludes, in a procedure that visits nodes."""
+        """The nodes that are not Ready or suspended, and that --limit excludes, in a procedure that visits nodes."""
         nodes = self.request.cluster["nodes"] if self.request.cluster and self.request.procedure.walks else []
-        down = [node["name"] for node in nodes if not node["ready"]]
+        down = [node["name"] for node in nodes if not node["ready"] or SUSPENDED in node["annotations"]]
         return [host for host in self.nodes if not host.in_run and host.name in down]
 
     @cached_property

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import SUSPENDED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, holding_procedure, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
@@ -59,7 +61,7 @@ def _running(facts: Facts) -> Iterator[Cause]:
 
 def _silent(facts: Facts) -> Iterator[Cause]:
     for host, said in facts.silent.items():
-        if any(words in said for words in DISK_ERRORS.values()):
+        if any(words in said for words in DISK_ERRORS.values()) or host in _suspended_hosts(facts):
             continue
         machine, reason = facts.hosts[host], explain(said)
         gone = f"; if the machine is permanently lost, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
@@ -68,11 +70,28 @@ def _silent(facts: Facts) -> Iterator[Cause]:
         yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], remedy, rank=Rank.MACHINE, explains=explains)
 
 
+def _suspended_hosts(facts: Facts) -> list[str]:
+    names = [node["name"] for node in (facts.cluster or {}).get("nodes", ()) if SUSPENDED in node.get("annotations", ())]
+    return [host for host, machine in facts.hosts.items() if machine.name in names]
+
+
+def _suspended(facts: Facts) -> Iterator[Cause]:
+    """Its owner has taken it out, so it may be off."""
+    for host in _suspended_hosts(facts):
+        machine = facts.hosts[host]
+        evidence = ["suspend_node has taken it out of service", *(["it does not answer"] if host in facts.silent else [])]
+        remedy = f"when the machine is ready, run `{resume_command(host)}`; if it is gone or was replaced, run `{remove_command([host])}`"
+        explains = [*FORWARDED_LINES, *(PROXY_LINES if machine.control_plane or machine.proxy else ())]
+        explains += ("Every host is reachable", *_lines(machine)) if host in facts.silent else ("The load balancer reaches",) * machine.control_plane
+        yield Cause("suspended", [host], "the node is suspended", evidence, remedy, rank=Rank.ADVICE, explains=explains)
+
+
 def _in_maintenance(facts: Facts) -> dict[str, bool]:
     """Whether each host that a procedure has not returned to service is cordoned. The owner's own cordon has no annotation."""
     hosts = {machine.name: host for host, machine in facts.hosts.items()}
     nodes = (facts.cluster or {}).get("nodes", ())
-    return {hosts.get(node["name"], node["name"]): bool(node.get("unschedulable")) for node in nodes if MAINTENANCE in node.get("annotations", ())}
+    left = [node for node in nodes if MAINTENANCE in node.get("annotations", ()) and SUSPENDED not in node["annotations"]]
+    return {hosts.get(node["name"], node["name"]): bool(node.get("unschedulable")) for node in left}
 
 
 def _leaving(facts: Facts) -> list[str]:
@@ -85,7 +104,7 @@ def _leaving(facts: Facts) -> list[str]:
 
 
 def _stopped(facts: Facts) -> Iterator[Cause]:
-    dead = dead_runs(facts)
+    dead, out = dead_runs(facts), [*_in_maintenance(facts), *_suspended_hosts(facts)]
     for host, read in facts.damage("activity").items():
         machine, damage = facts.hosts[host], facts.found[host]["damage"]
         # An interrupted remedy may have stopped the kubelet, and starts it when it is repeated.
@@ -94,7 +113,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
             name = unit.removesuffix(".service")
             of_proxy = name in ("haproxy", "keepalived", FORWARDER)
             # A visit stops keepalived.
-            if (machine.proxy if of_proxy else runs_pods(facts.found[host])) and not (name == "keepalived" and host in _in_maintenance(facts)):
+            if (machine.proxy if of_proxy else runs_pods(facts.found[host])) and not (name == "keepalived" and host in out):
                 command = f"systemctl unmask {name} && " * (state == "masked") + f"systemctl start {name}"
                 yield Cause(
                     f"stopped_{name}",
@@ -172,7 +191,7 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         name = "etcd_defragment" if any(machine.etcd for machine in facts.hosts.values()) else "renew_certificates"
         remedy = f"run `ansible-playbook quorum.kubeadm.{name}`; like every rolling procedure, it first returns such nodes to service"
         yield Cause("unfinished", list(left), "left out of service by an earlier run", evidence, remedy, rank=Rank.ADVICE, explains=explains)
-    for host in (host for host in drained if host not in left):
+    for host in (host for host in drained if host not in (*left, *_suspended_hosts(facts))):
         remedy = f"run `ansible {','.join(drained[host])} --become -m quorum.kubeadm.proxy_server -a 'name={facts.hosts[host].name} state=ready'`"
         yield Cause("drained", [host], "its API server is drained", [backends[host]], remedy, rank=Rank.ADVICE, explains=("Every HAProxy sees",))
     if REPAIR in holders(facts).values():
@@ -182,4 +201,11 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
 
 def diagnose(facts: Facts) -> Iterator[Cause]:
     """All of these are advice: somebody may have stopped a daemon or a procedure on purpose."""
-    yield from list(_running(facts)) or (*_silent(facts), *_stopped(facts), *_unfinished_joins(facts), *_new_machines(facts), *_unfinished(facts))
+    yield from list(_running(facts)) or (
+        *_silent(facts),
+        *_suspended(facts),
+        *_stopped(facts),
+        *_unfinished_joins(facts),
+        *_new_machines(facts),
+        *_unfinished(facts),
+    )

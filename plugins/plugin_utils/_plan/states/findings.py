@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.renewal.status import TIMER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import IDENTITY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import ProcedureLease, holding_procedure, is_only_borrowed
@@ -27,6 +30,8 @@ CLUSTER = "this cluster"
 WAIT = "wait until it has ended"
 # They have rows of their own.
 RESTORE, REPAIR = "restore", "repair"
+# The playbooks that can work on other nodes while one is suspended.
+WITHOUT_SUSPENDED = "site etcd_defragment reboot reconfigure remove_node renew_certificates upgrade"
 
 
 def _held(situation: Situation) -> ProcedureLease | None:
@@ -168,3 +173,20 @@ def half_rotated_key(situation: Situation) -> Iterator[Problem]:
     keys = [[one for one in providers if one["kind"] != IDENTITY] for layout in layouts for providers in layout.values()]
     if any(layout != layouts[0] for layout in layouts) or any(len(some) > 1 for some in keys):
         yield Problem(CLUSTER, "has more than one encryption key in use", "run `ansible-playbook quorum.kubeadm.rotate_encryption_key`")
+
+
+def suspended(situation: Situation) -> Iterator[Problem]:
+    procedure, hosts = situation.request.procedure, situation.suspended
+    excluded = [host.host for host in (*hosts, *spared(situation))]
+    may_exclude = procedure.name in WITHOUT_SUSPENDED.split() and not any(host.control_plane or host.etcd_only for host in situation.leaving)
+    without = f"; to continue without {listed(excluded)}, use {limit_without(situation, excluded)}" if may_exclude else ""
+    for host in hosts:
+        gone = f"if the machine is gone or was replaced, run `{remove_command([host.host])}`"
+        yield Problem(host.host, "is suspended", f"first run `{resume_command(host.host)}`; {gone}{without}")
+
+
+def spared(situation: Situation) -> list[Host]:
+    """The hosts that must stay in service because a control plane is suspended, however many the cluster has."""
+    if not any(host.control_plane for host in situation.suspended):
+        return []
+    return [host for host in (*situation.hosts.values(), *situation.leaving) if host.control_plane or host.etcd_only]

@@ -15,15 +15,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.cells import State, allowed, continues, refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import is_finish_meant
 
-# The playbooks that take the Lease and record their progress in it, but for remove_node.
+# The playbooks that take the Lease and record their progress in it, but for remove_node and those of SUSPENDING.
 ROLLING = "change_endpoint etcd_defragment reboot reconfigure renew_certificates rollback rotate_ca rotate_encryption_key upgrade"
 # Those of them that `apply` runs.
 APPLIED = ("change_endpoint", "upgrade", "reconfigure", "rotate_encryption_key")
+SUSPENDING = "resume_node suspend_node"
 READING = {"adopt bundle monitoring snapshot status support_archive user_kubeconfig verify": allowed("changes no node and no setting of the cluster")}
 REPLACING = {"reset restore": allowed("replaces the whole cluster")}
 REPAIRING = {"repair": allowed("recovery must be possible in every state")}
 ONE_AT_A_TIME = {
-    f"apply site {ROLLING} remove_node drill guide reset restore": refused("two runs could stop two control planes at once"),
+    f"apply site {ROLLING} {SUSPENDING} remove_node drill guide reset restore": refused("two runs could stop two control planes at once"),
     "repair": allowed("reports the other run, and applies no remedy"),
     **READING,
 }
@@ -40,6 +41,19 @@ def _runs_no_kubeadm(situation: Situation) -> bool:
 
 def _serves(situation: Situation) -> bool:
     return situation.course.serving
+
+
+def _suspends_no_second(situation: Situation) -> bool:
+    return not any(host.in_run and host not in situation.suspended for host in findings.spared(situation))
+
+
+def _spares_suspended(situation: Situation) -> bool:
+    """A removal takes out only the hosts that leave, whatever else is in its run."""
+    if any(host.in_run for host in situation.suspended):
+        return False
+    if situation.leaving:
+        return _only_forgets(situation) or not any(host in situation.leaving for host in findings.spared(situation))
+    return not any(host.in_run for host in findings.spared(situation))
 
 
 def _interrupted(situation: Situation) -> Iterator[Problem]:
@@ -88,6 +102,7 @@ STATES = (
                 "if this is the interrupted playbook, or if it removes only lost machines", lambda seen: _is_own(seen) or _only_forgets(seen)
             ),
             "apply": continues("if it is one of the playbooks that `apply` runs", lambda seen: findings.left_by(seen) in APPLIED),
+            SUSPENDING: continues("if either of the two is the interrupted playbook", lambda seen: findings.left_by(seen) in SUSPENDING.split()),
             "site": allowed("takes no node out of service, and keeps the record"),
             "drill guide": refused("a node may be out of service"),
             **REPLACING,
@@ -104,7 +119,7 @@ STATES = (
             "repair": continues("finds the causes that are left"),
             "site": allowed("joins the machines that a repair may wait for"),
             "remove_node": allowed("if it removes only lost machines", _only_forgets),
-            f"apply {ROLLING} drill guide": refused("a remedy may be half applied"),
+            f"apply {ROLLING} {SUSPENDING} drill guide": refused("a remedy may be half applied"),
             **REPLACING,
             **READING,
         },
@@ -119,7 +134,7 @@ STATES = (
             "restore": continues("keeps the restored data once an API server has served it"),
             "site": allowed("if the restored API server is ready", _serves),
             "remove_node": allowed("if it removes only lost machines", _only_forgets),
-            f"apply {ROLLING} drill guide": refused("the cluster is incomplete"),
+            f"apply {ROLLING} {SUSPENDING} drill guide": refused("the cluster is incomplete"),
             "reset": allowed("replaces the whole cluster"),
             **REPAIRING,
             **READING,
@@ -132,7 +147,7 @@ STATES = (
         findings.interrupted_borrower,
         {
             "apply site drill reset": allowed("starts from what it finds, and releases the Lease"),
-            f"{ROLLING} remove_node guide restore": allowed("the Lease has no record to lose"),
+            f"{ROLLING} {SUSPENDING} remove_node guide restore": allowed("the Lease has no record to lose"),
             **REPAIRING,
             **READING,
         },
@@ -147,6 +162,7 @@ STATES = (
             "rollback": continues("takes a patch release back, and explains why it cannot undo a minor version"),
             "site reconfigure": allowed("leaves each member's version as it is"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
+            SUSPENDING: allowed("changes no version"),
             **REPLACING,
             **REPAIRING,
             **READING,
@@ -162,6 +178,7 @@ STATES = (
             "upgrade rollback": continues("finishes the trial, or takes it back"),
             "site reconfigure": allowed("works with the old version, and keeps the control planes on trial"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
+            SUSPENDING: allowed("changes no version"),
             **REPLACING,
             **REPAIRING,
             **READING,
@@ -178,6 +195,7 @@ STATES = (
             "apply": refused("only you decide whether the trial becomes final"),
             "site reconfigure": allowed("works with the old version"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rotate_ca rotate_encryption_key": allowed("changes no version"),
+            SUSPENDING: allowed("changes no version"),
             **REPLACING,
             **REPAIRING,
             **READING,
@@ -194,7 +212,7 @@ STATES = (
             "apply site change_endpoint reconfigure renew_certificates upgrade": refused("kubeadm would write kubeconfigs with only one of the CAs"),
             "rollback": allowed("if it takes back a trial, which needs no kubeadm", _runs_no_kubeadm),
             "remove_node": allowed("the rotation cannot finish while a lost control plane is a member"),
-            "drill guide etcd_defragment reboot rotate_encryption_key": allowed("issues no certificate"),
+            f"drill guide etcd_defragment reboot rotate_encryption_key {SUSPENDING}": allowed("issues no certificate"),
             **REPLACING,
             **REPAIRING,
             **READING,
@@ -207,7 +225,7 @@ STATES = (
         findings.missed_rotation,
         {
             "rotate_ca": continues("gives the worker the new CA"),
-            "apply site change_endpoint drill guide etcd_defragment reboot reconfigure renew_certificates rotate_encryption_key upgrade": refused(
+            f"apply site change_endpoint drill guide etcd_defragment reboot reconfigure renew_certificates rotate_encryption_key upgrade {SUSPENDING}": refused(
                 "its kubelet cannot connect"
             ),
             "rollback": allowed("if it takes back a trial, in which workers have no part", _runs_no_kubeadm),
@@ -226,7 +244,7 @@ STATES = (
             "change_endpoint": continues("removes the old endpoint"),
             "apply": continues("if the change was interrupted", lambda seen: findings.left_by(seen) == "change_endpoint"),
             "site reconfigure": refused("it would remove the old port or names while clients use them"),
-            "drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca rotate_encryption_key upgrade": allowed(
+            f"drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca rotate_encryption_key upgrade {SUSPENDING}": allowed(
                 "keeps the old port and names"
             ),
             **REPLACING,
@@ -243,6 +261,26 @@ STATES = (
             "rotate_encryption_key": continues("rewrites the objects, and removes the old key"),
             "apply site reconfigure": allowed("gives a new control plane all keys in use"),
             "change_endpoint drill guide etcd_defragment reboot remove_node renew_certificates rollback rotate_ca upgrade": allowed("changes no key"),
+            SUSPENDING: allowed("changes no key"),
+            **REPLACING,
+            **REPAIRING,
+            **READING,
+        },
+    ),
+    State(
+        "A node is suspended",
+        "`suspend_node` has [taken it out of service](../operations/power-off.md#take-one-node-out-of-service).",
+        "Run `resume_node --limit HOST`. If the machine is gone or was replaced, run `remove_node -e remove=HOST`.",
+        findings.suspended,
+        {
+            "resume_node": continues("returns the node to service"),
+            "suspend_node": allowed("if it takes out no second control plane", _suspends_no_second),
+            findings.WITHOUT_SUSPENDED: allowed(
+                "if `--limit` excludes the node, and with a control plane all control planes and etcd hosts. `remove_node` may also remove the node itself, "
+                "or lost machines",
+                _spares_suspended,
+            ),
+            "change_endpoint drill guide rollback rotate_ca rotate_encryption_key": refused("it works on the whole cluster"),
             **REPLACING,
             **REPAIRING,
             **READING,
