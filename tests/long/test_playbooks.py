@@ -124,6 +124,25 @@ def test_support_archive_has_logs_and_no_key(cluster, tmp_path):
 
 
 @needs(BUILT, SMALL)
+def test_user_kubeconfig_gives_read_access_until_it_is_taken_away(cluster, tmp_path):
+    file = tmp_path / "alice.kubeconfig"
+    words = {"user_kubeconfig_name": "alice", "user_kubeconfig_groups": "shop", "user_kubeconfig_file": file}
+    run = cluster.run("user_kubeconfig", "--diff", **words).says("kubectl delete clusterrolebinding quorum.kubeadm:user:alice")
+    assert file.stat().st_mode & 0o777 == 0o600
+    assert load(file)["users"][0]["user"]["client-key-data"] not in run.output
+    checks.assert_changed_nothing(cluster.run("user_kubeconfig", **words))
+
+    def may(*request):
+        return CP1.shell('kubectl --kubeconfig=/run/alice auth can-i "$@" || true', *request).strip()
+
+    CP1.write("/run/alice", file.read_text())
+    assert (may("list", "pods"), may("list", "secrets")) == ("yes", "no")
+    client.kubectl("delete", "clusterrolebinding", "quorum.kubeadm:user:alice")
+    assert may("list", "pods") == "no"
+    CP1.run("rm", "/run/alice")
+
+
+@needs(BUILT, SMALL)
 def test_change_endpoint_moves_its_name_and_port(cluster):
     cluster.inventory.describe(MOVED)
     cluster.run("change_endpoint")
@@ -251,6 +270,29 @@ def test_upgrade_loses_no_request_and_no_edit(cluster):
     with steps.edited_and_upgraded(cluster, UPGRADED, ALL):
         run_measured(cluster, "upgrade", drained=True)
     assert_forwards(ALL)
+
+
+def serving_units(node):
+    return node.run("systemctl", "show", "--value", "--property=ActiveState,UnitFileState", "keepalived", "quorum-api-health").split()
+
+
+@needs(UPGRADED, ALL)
+def test_suspend_node_keeps_a_control_plane_out(cluster):
+    run_measured(cluster, "suspend_node", "--limit=cp2", drained=True).says("cp2 is suspended, and may be powered off")
+    assert (client.cordoned(), client.lease_holder()) == (["cp2"], "")
+    assert set(serving_units(CP2)) == {"inactive", "disabled"}
+    checks.assert_changed_nothing(cluster.run("suspend_node", "--limit=cp2"))
+    cluster.refuses("suspend_node", "--limit=cp3").says("cp2: is suspended")
+    cluster.refuses("etcd_defragment").says("resume_node")
+
+
+@needs(UPGRADED, ALL)
+def test_resume_node_returns_it(cluster):
+    run_measured(cluster, "resume_node", "--limit=cp2", drained=True).says("cp2 is in service")
+    assert set(serving_units(CP2)) == {"active", "enabled"}
+    checks.assert_idle(ALL)
+    assert_forwards(ALL)
+    assert_works(ALL)
 
 
 @needs(UPGRADED, ALL)
