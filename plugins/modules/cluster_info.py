@@ -75,6 +75,11 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  etcd_timeout:
+    description: Seconds for each request to a member of etcd. A member that is powered off takes twice as long.
+    type: float
+    default: 3
+    version_added: 0.25.0
   timeout:
     description: Seconds for each request. Lists are read in pages, so the size of the cluster does not matter.
     default: 15
@@ -351,6 +356,7 @@ def main() -> None:
             },
             "drained_nodes": {"type": "list", "elements": "str", "default": []},
             "obstacles_only": {"type": "bool", "default": False},
+            "etcd_timeout": {"type": "float", "default": 3},
             "timeout": {"type": "float", "default": 15},
         },
         supports_check_mode=True,
@@ -364,7 +370,7 @@ def main() -> None:
         with ThreadPoolExecutor() as side_by_side:
             of_pods = side_by_side.submit(dns_and_api.read, kubectl)
             policy = side_by_side.submit(evictions.read_policy, kubectl)
-            answer["cluster"] = {**cluster(kubectl), "dns_and_api": dns_and_api.state(of_pods.result())}
+            answer["cluster"] = {**cluster(kubectl, etcd_timeout=module.params["etcd_timeout"]), "dns_and_api": dns_and_api.state(of_pods.result())}
             answer["cluster"]["evictions"] = evictions.state(policy.result(), answer["cluster"]["nodes"])
         if module.params["cloud"] or any(cloud_nodes.is_tainted(node["taints"]) for node in answer["cluster"]["nodes"]):
             answer["cluster"]["cloud"] = cloud_nodes.read(kubectl.within())

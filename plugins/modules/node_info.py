@@ -88,6 +88,13 @@ options:
     type: bool
     default: false
     version_added: 0.17.0
+  glance:
+    description:
+      - Whether to report the node as it is now, without waiting for an election of etcd, a starting API server or kubeadm.
+      - RV(node.damage) then has the stopped daemons also without O(thorough).
+    type: bool
+    default: false
+    version_added: 0.25.0
   stored_secrets:
     description: Whether to ask etcd if it has a Secret that is not encrypted.
     type: bool
@@ -826,14 +833,14 @@ def why_not_ready(root: Path, server: ApiServer) -> str | None:
     return problem
 
 
-def why_not_serving(root: Path, server: ApiServer, member: dict[str, Any]) -> str | None:
+def why_not_serving(root: Path, server: ApiServer, member: dict[str, Any], glance: bool = False) -> str | None:
     """Like why_not_ready, given the evidence about the etcd member beside the API server."""
     if member.get("empty"):
         return "it serves an empty cluster, because its etcd member has lost its data: run quorum.kubeadm.repair"
     if not member.get("answers") and (member.get("torn") or member.get("logged")):
         # No election will help.
         return wait_ready(root, server, 0)
-    return why_not_ready(root, server)
+    return wait_ready(root, server, MOMENT) if glance else why_not_ready(root, server)
 
 
 def node(
@@ -857,11 +864,12 @@ def node(
     thorough: bool = False,
     unused_addresses: Iterable[str] = (),
     stored_secrets: bool = False,
+    glance: bool = False,
 ) -> dict[str, Any]:
     """Read the node."""
     # First, so that all else is read after cloud-init has finished.
     is_booting = cloud_init_running(runner, root)
-    busy = wait_for_earlier(root, patience)
+    busy = wait_for_earlier(root, 0.0 if glance else patience)
     membership = actual_membership(root)
     with ThreadPoolExecutor() as side_by_side:
         addresses = side_by_side.submit(runner, ["ip", "-json", "address"])
@@ -874,13 +882,13 @@ def node(
         reboot = side_by_side.submit(reboot_required, runner, reboot_hint, root)
         condition = side_by_side.submit(read_condition, kernel_modules, socket.gethostname(), runner, root)
         taken = side_by_side.submit(lambda: taken_by(unused_address, machine.parse_addresses(addresses.result().stdout), root)) if unused_address else None
-        damage = side_by_side.submit(read_damage, root, thorough)
+        damage = side_by_side.submit(read_damage, root, thorough, ["activity"]) if glance else side_by_side.submit(read_damage, root, thorough)
         sockets = listening(root)
         restoring = (root / BEGUN.lstrip("/")).is_dir() and (root / UNFINISHED_MARK).exists()
         # A restored cluster has its clients as soon as its API server is ready, whatever kubeadm has left undone.
         may_serve = membership["state"] == "control_plane" or (restoring and membership["state"] == "initialising")
         server = read_api_server(root) if may_serve else None
-        problem = why_not_serving(root, server, damage.result().get("etcd") or {}) if server else None
+        problem = why_not_serving(root, server, damage.result().get("etcd") or {}, glance) if server else None
         serves = server is not None and problem is None
         facts = read_upgrade_facts(root, (lambda: metrics(root, server)) if server and serves else None) if upgrade else None
     if addresses.result().rc != 0:
@@ -1009,6 +1017,7 @@ def main() -> None:
             "snapshot": {"type": "path"},
             "endpoint_use": {"type": "bool", "default": False},
             "thorough": {"type": "bool", "default": False},
+            "glance": {"type": "bool", "default": False},
             "stored_secrets": {"type": "bool", "default": False},
             "etcd_revision": {"type": "bool", "default": False},
         },

@@ -32,7 +32,8 @@
         must_answer: false
         local_volumes: "{{ found.volumes | default(false) }}"
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
-        timeout: 240
+        timeout: "{{ __look_api_timeout | default(240) }}"
+        etcd_timeout: "{{ __look_etcd_timeout | default(omit) }}"
         drain_facts: "{{ found.drains }}"
         drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm._node_names(hostvars, elsewhere.results) if found.drains else [] }}"
         obstacles_only: true

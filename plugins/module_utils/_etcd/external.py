@@ -35,10 +35,10 @@ def client(external: Mapping[str, Any], root: Path) -> ssl.SSLContext:
     return client_context(ca, certificate, key) if ca else system_context()
 
 
-def read(external: Mapping[str, Any], root: Path) -> ExternalEtcd:
+def read(external: Mapping[str, Any], root: Path, timeout: float = 3.0) -> ExternalEtcd:
     """Ask for the members and their state."""
     try:
-        ask, endpoints = etcd.asker_with(client(external, root)), external["endpoints"]
+        ask, endpoints = etcd.asker_with(client(external, root), timeout), external["endpoints"]
         return ExternalEtcd(members=etcd.read_members(ask, endpoints), problem=None)
     except (etcd.EtcdError, OSError) as error:
         return ExternalEtcd(members=[], problem=str(error))

@@ -46,15 +46,15 @@ def all_nodes(kubectl: Kubectl) -> list[KubernetesObject]:
     ]
 
 
-def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.asker) -> Cluster:
+def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.Ask] | None = None, etcd_timeout: float = 3.0) -> Cluster:
     """Read the cluster."""
     with ThreadPoolExecutor() as side_by_side:
         nodes = side_by_side.submit(all_nodes, kubectl)
         objects = side_by_side.submit(kubectl.objects, "--namespace", "kube-system", "get", *NAMED, "--ignore-not-found")
         tokens = side_by_side.submit(lambda: list(kubectl.pages("/api/v1/namespaces/kube-system/secrets", f"type={SECRET_TYPE}")))
         pools = side_by_side.submit(calico_pools, kubectl)
-        members = side_by_side.submit(etcd_members, root, asker)
-        elsewhere = side_by_side.submit(external.read, named, root) if (named := read_external(root)) else None
+        members = side_by_side.submit(etcd_members, root, asker or (lambda path: etcd.asker(path, etcd_timeout)))
+        elsewhere = side_by_side.submit(external.read, named, root, etcd_timeout) if (named := read_external(root)) else None
         budgets = side_by_side.submit(lambda: strict_budgets(kubectl.pages(BUDGETS)))
     found = parse_cluster(nodes.result(), [*objects.result(), *tokens.result()])
     found["strict_budgets"] = budgets.result()

@@ -8,7 +8,7 @@ A reader changes nothing, is bounded in time, and returns no secret. Unless it i
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -33,10 +33,10 @@ READERS: dict[str, Callable[[Path, bool], Any]] = {
 }
 
 
-def read_damage(root: Path, thorough: bool) -> dict[str, Any]:
+def read_damage(root: Path, thorough: bool, thorough_in: Collection[str] = ()) -> dict[str, Any]:
     """Return what each reader finds. One that fails is listed under `errors`: unforeseen damage must not hide the host from every playbook."""
     with ThreadPoolExecutor() as side_by_side:
-        reads = {subject: side_by_side.submit(read, root, thorough) for subject, read in READERS.items()}
+        reads = {subject: side_by_side.submit(read, root, thorough or subject in thorough_in) for subject, read in READERS.items()}
         member = None if reads["etcd"].exception() else reads["etcd"].result()
         reads["snapshots"] = side_by_side.submit(snapshots.read, root, thorough, member)
     # The text of an exception may quote a key.
