@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.step_action import StepAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status import status_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify import balancer_action, verdict_action
 
 
@@ -13,4 +14,5 @@ class ActionModule(StepAction):
     STEPS = {
         "cluster": verdict_action.ActionModule,
         "balancer": balancer_action.ActionModule,
+        "status": status_action.ActionModule,
     }

@@ -12,7 +12,7 @@ short_description: Write the result of a run as JSON
 version_added: 0.4.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes the status of a run, its changes, errors and warnings, the checks of C(verify) and the costs of a procedure to a file on the controller.
+  - Writes the status of a run, its changes, errors and warnings, the checks of C(verify), the report of C(status) and the costs of a procedure to a file on the controller.
   - The file is written when the run starts, with the status V(running), and again when it ends, also after a failure or Ctrl-C.
   - If the file cannot be written at the start, the run ends before its first task.
   - It works with every stdout callback. The page C(docs/operations/output.md) describes the keys.
@@ -61,6 +61,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
         super().__init__()
         self._began = time.monotonic()
         self._has_started = self._is_open = self._is_our_task = False
+        self._of_status: dict[str, Any] = {}
+        """The key that only the playbook `status` adds."""
         self._errors: list[str] = []
         """What Ansible has printed in red since the last result. If no further one comes, it is why the run has ended."""
 
@@ -71,7 +73,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
     def _save(self, status: Status) -> bool:
         path = self.get_option("result_file")
         try:
-            write(path, with_texts(self._result.document(status, time.monotonic() - self._began), with_commands))
+            write(path, with_texts(self._result.document(status, time.monotonic() - self._began) | self._of_status, with_commands))
         except OSError as error:
             self._display.error(f"The result cannot be written to {path}: {error.strerror}. Set QUORUM_RESULT_FILE to a file in a writable directory.")
             return False
@@ -97,7 +99,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
 
     def _ended(self, result: Any, status: outcomes.Status, ignored: bool = False) -> None:
         self._errors.clear()
-        self._result.record(events.outcome_of(result, status, ignored))
+        outcome = events.outcome_of(result, status, ignored)
+        self._result.record(outcome)
+        if outcome.task.runs("_verdict:status") and "report" in outcome.result:
+            self._of_status = {"cluster": outcome.result["report"]}
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         if not self._has_started:

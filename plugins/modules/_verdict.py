@@ -14,5 +14,5 @@ description: The option C(step) selects one of the steps in C(plugins/action/_ve
 """
 
 EXAMPLES = r"""
-# See playbooks/tasks/verify/checks.yml.
+# See playbooks/tasks/verify/checks.yml and playbooks/status.yml.
 """
