@@ -12,7 +12,8 @@ short_description: Write the result of a run as JSON
 version_added: 0.4.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes the status of a run, its changes, errors and warnings, the checks of C(verify), the report of C(status) and the costs of a procedure to a file on the controller.
+  - Writes the status of a run, its changes, errors and warnings, the checks of C(verify) and the costs of a procedure to a file on the controller.
+  - It also has the report of the playbook C(status).
   - The file is written when the run starts, with the status V(running), and again when it ends, also after a failure or Ctrl-C.
   - If the file cannot be written at the start, the run ends before its first task.
   - It works with every stdout callback. The page C(docs/operations/output.md) describes the keys.
