@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import cluster_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
@@ -94,7 +94,7 @@ def standing(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) ->
 
 def still_cordoned(visits: Mapping[str, Mapping[str, Any]], hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[Mapping[str, Any]]) -> list[str]:
     """The hosts whose nodes an earlier run left cordoned, and which this one has not reached."""
-    cordoned = {node["name"] for node in nodes if node["unschedulable"] and MAINTENANCE in node["annotations"]}
+    cordoned = {node["name"] for node in nodes if node["unschedulable"] and MAINTENANCE in node["annotations"] and SUSPENDED not in node["annotations"]}
     return [host for host, visit in visits.items() if visit["name"] in cordoned and not (host in hostvars and hostvars[host].get("visit_began"))]
 
 

@@ -9,7 +9,7 @@ import json
 import re
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, OURS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, OURS, SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 
@@ -19,8 +19,6 @@ CORDONED_BY = f"{OURS}cordoned-by"
 EVICTED = f"{OURS}evicted"
 # Of a node: the DaemonSets, as namespace/name and separated by spaces, whose pods were ready there before the maintenance.
 DAEMON_SETS = f"{OURS}daemon-sets"
-# Of a node that stays in maintenance until its owner resumes it: the run that suspended it.
-SUSPENDED = f"{OURS}suspended"
 MAINTENANCE_ANNOTATIONS = (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS, SUSPENDED)
 # Of a pod that was taken out of its ReplicaSet to be replaced first, JSON: name and uid of the ReplicaSet, and the label REVISION.
 RELEASED = f"{OURS}released"

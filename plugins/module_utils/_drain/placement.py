@@ -19,9 +19,9 @@ from math import ceil
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.local_volumes import NodeIndex
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import CORDONED_BY, SUSPENDED, controller
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import CORDONED_BY, controller
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.topology_spread import Constraint, Spread, strict_constraints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity

@@ -18,6 +18,8 @@ CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane"
 OURS = "quorum.kubeadm/"
 # Of a node that a procedure has entered and not left: the run that did so.
 MAINTENANCE = f"{OURS}maintenance"
+# Of a node that stays in maintenance until its owner resumes it: the run that suspended it.
+SUSPENDED = f"{OURS}suspended"
 # Of a node with labels and taints of the inventory: which they are.
 MARKS = f"{OURS}marks"
 # Of a node whose hook after the return has yet to run.

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import is_dedicated
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, SUSPENDED, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import (
@@ -58,11 +58,14 @@ def look(
     absent: Collection[str] = (),
 ) -> Verdict:
     """Look once."""
-    others = others_serve(map(parse_node, kubectl.objects("get", "nodes", f"--selector={CONTROL_PLANE_LABEL}")), node, absent)
+    control_planes = [parse_node(one) for one in kubectl.objects("get", "nodes", f"--selector={CONTROL_PLANE_LABEL}")]
+    others, takes_control_plane = others_serve(control_planes, node, absent), any(one["name"] == node for one in control_planes)
     with ThreadPoolExecutor() as side_by_side:
         asked = {one["name"]: side_by_side.submit(not_ready, root, ApiServer(one["addresses"][0], port)) for one in others if one["addresses"]}
         problems = api_server_problems({name: reason.result() for name, reason in asked.items()})
     problems += [f"{one['name']} is not Ready" for one in others if not one["ready"]]
+    # It may be powered off at any moment.
+    problems += [f"{one['name']} is suspended" for one in others if SUSPENDED in one["annotations"] and takes_control_plane]
     if ask is None:
         return Verdict(problems, "")
     etcd = look_at_etcd(node, ask, root, absent)

@@ -75,7 +75,7 @@ class ActionModule(HostAction):
             if cloud_init.is_running(told):
                 Display().warning(f"{variables['inventory_hostname']}: {cloud_init.UNFINISHED}")
         busy = told.get("node", {}).get("busy")
-        if busy:
+        if busy and not asked.get("glance"):
             host = self._task.delegate_to or variables["inventory_hostname"]
             Display().display(f"{host}: kubeadm from an earlier run is still running. Waiting at most {PATIENCE:g} seconds: {', '.join(busy)}")
             told = self._ask({**asked, "patience": PATIENCE}, task_vars)

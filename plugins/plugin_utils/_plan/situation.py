@@ -13,10 +13,9 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, ProcedureLease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, ProcedureLease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES, PKI, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded

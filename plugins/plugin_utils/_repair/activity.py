@@ -7,9 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, holding_procedure, is_only_borrowed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, holding_procedure, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, listed, remove_command, verb

@@ -31,7 +31,7 @@ WAIT = "wait until it has ended"
 # They have rows of their own.
 RESTORE, REPAIR = "restore", "repair"
 # The playbooks that can work on other nodes while one is suspended.
-WITHOUT_SUSPENDED = "site etcd_defragment reboot reconfigure remove_node renew_certificates upgrade"
+WITHOUT_SUSPENDED = "apply site etcd_defragment reboot reconfigure remove_node renew_certificates upgrade"
 
 
 def _held(situation: Situation) -> ProcedureLease | None:

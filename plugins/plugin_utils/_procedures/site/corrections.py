@@ -79,9 +79,10 @@ def completed(predicted: Sequence[Correction], plan: Mapping[str, Any], has_chan
 
 
 def _by_purpose(changes: Sequence[str]) -> list[str]:
-    """A single change of a program is named as it is."""
+    """A single file or unit is named as it is."""
     purposes = [next((purpose for pattern, purpose in PURPOSES.items() if re.search(pattern, change)), "") for change in changes]
-    return list(dict.fromkeys(purpose if purpose and purposes.count(purpose) > 1 else change for purpose, change in zip(purposes, changes, strict=True)))
+    pairs = zip(purposes, changes, strict=True)
+    return list(dict.fromkeys(purpose if purpose and (purposes.count(purpose) > 1 or "Python modules" in change) else change for purpose, change in pairs))
 
 
 def rows(corrections: Sequence[Correction]) -> list[str]:

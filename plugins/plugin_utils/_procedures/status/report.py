@@ -9,7 +9,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from textwrap import shorten
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status import service, upkeep
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_APPLY, RUN_VERIFY, Level, Row, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _rotation
@@ -59,7 +61,10 @@ def _runs(evidence: Evidence, facts: Facts, causes: Sequence[Cause]) -> Row:
     if not row.parts:
         row = Row("Runs", ["none running or unfinished"]) if facts.cluster else Row("Runs", ["unknown without the API"], "unknown")
     if cordoned := [name for name, node in evidence.nodes.items() if node["unschedulable"]]:
-        step = "" if row.steps else f"when the work on {cordoned[0]} is done, run `kubectl uncordon {cordoned[0]}`"
+        hosts = {planned["name"]: host for host, planned in evidence.plan["nodes"].items()}
+        is_suspended = SUSPENDED in evidence.nodes[cordoned[0]]["annotations"] and cordoned[0] in hosts
+        command = resume_command(hosts[cordoned[0]]) if is_suspended else f"kubectl uncordon {cordoned[0]}"
+        step = "" if row.steps else f"when the work on {cordoned[0]} is done, run `{command}`"
         row.add("warning", f"out of service: {named(cordoned)}", step)
     return row
 

@@ -80,5 +80,5 @@ def test_what_is_refused_stands_at_its_default(name: str, bad: Any) -> None:
 
 def test_node_info_understands_it() -> None:
     # What it is to wait for, the action says; kernel parameters and files are asked for only where there are some.
-    others = {"patience", "sysctls", "files", "endpoint_use", "unused_second_address", "unused_addresses"}
+    others = {"glance", "patience", "sysctls", "files", "endpoint_use", "unused_second_address", "unused_addresses"}
     assert {*OF_VERIFY, *others} == set(yaml.safe_load(node_info.DOCUMENTATION)["options"])

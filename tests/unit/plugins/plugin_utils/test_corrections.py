@@ -94,4 +94,4 @@ def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
 def test_the_modules_of_a_program_are_one_change():
     changes = [f"create {file['path']}" for file in program_files("_certificates.renewal.renewer", "/opt/renewal/run")]
     assert corrections.rows([{"hosts": ["cp1"], "changes": changes}]) == ["  cp1  schedule the renewal of certificates"]
-    assert corrections.rows([{"hosts": ["cp1"], "changes": changes[:-1]}]) == ["  cp1  create Python modules in /opt/renewal"]
+    assert corrections.rows([{"hosts": ["cp1"], "changes": changes[-1:]}]) == ["  cp1  create /opt/renewal/run"]

@@ -43,6 +43,9 @@ NEEDED = {
     "restore": "-e restore=archive -e restore_over=kubernetes",
     "repair": "-e repair=kubernetes",
     "drill": "-e drill_confirm=yes",
+    "suspend_node": "--limit w2",
+    "resume_node": "--limit w2",
+    "user_kubeconfig": "-e user_kubeconfig_name=alice",
 }
 
 
@@ -59,6 +62,7 @@ class World(NamedTuple):
     mixed: bool = False
     old_endpoint: bool = False
     two_keys: bool = False
+    suspended: str = ""
     lost: str = ""
     machine: str = "dead"
     """Or blank: a new one has its name and address."""
@@ -98,6 +102,7 @@ WORLDS = {
     "A worker has missed a rotation": [World(rotation="missed")],
     "An old endpoint is kept": [World(old_endpoint=True), World(old_endpoint=True, rotation="issue"), World(old_endpoint=True, mixed=True)],
     "An encryption key is half rotated": [World(two_keys=True)],
+    "A node is suspended": [World(suspended="w2"), World(suspended="cp3")],
 }
 
 
@@ -125,6 +130,8 @@ def facts_of(world):
             one.update(encryption={"flag": ENCRYPTION_FILE, "layout": keys}, damage={"activity": {"lock": "elsewhere" * world.locked}})
             one.update(RECORD if world.lease == "restore" else {})
     cluster.update(lease=lease_of(world), documents=endpoint.cluster["documents"], nodes=[one for one in cluster["nodes"] if one["name"] in HOSTS])
+    marks = dict.fromkeys(("quorum.kubeadm/maintenance", "quorum.kubeadm/suspended"), "run")
+    cluster["nodes"] = [{**one, "annotations": marks} if one["name"] == world.suspended else one for one in cluster["nodes"]]
     for kind, health in (("nodes", "ready"), ("etcd_members", "healthy")):
         cluster[kind] = [{**one, health: one["name"] != world.lost} for one in cluster[kind] if world.is_member or one["name"] != world.lost]
     for host in CONTROL_PLANES if world.api != "up" else ():
@@ -204,6 +211,8 @@ def after(world, command):
     if name == "remove_node" and world.lost and f"remove={world.lost}" in command:
         # Its owner installs a new machine.
         return world._replace(machine="blank", is_member=False)
+    if name == "resume_node" and command.split()[2] == world.suspended:
+        return world._replace(suspended="")
     if name == "rotate_ca" and world.rotation != "none":
         ends = "rotate_finish" in command or world.rotation == "missed"
         return world._replace(rotation="none" if ends else {"trust": "issue"}.get(world.rotation, world.rotation))
