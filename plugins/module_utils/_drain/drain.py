@@ -20,7 +20,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain i
     DAEMON_SETS,
     EVICTED,
     MAINTENANCE_ANNOTATIONS,
-    SUSPENDED,
     Pod,
     Workload,
     controller,
@@ -37,7 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.node_drain i
     workloads,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import INCLUSION, excluded_for
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
 
 PAUSE = 1.0

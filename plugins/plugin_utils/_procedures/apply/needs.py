@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import IDENTITY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import RESOURCES
@@ -60,7 +62,7 @@ def adds_control_planes(situation: Situation) -> bool:
 
 def has_room_for_drains(situation: Situation) -> bool:
     """Whether the requests of each worker's pods fit on the other workers of the cluster."""
-    cluster = situation.request.cluster or {}
+    cluster: Mapping[str, Any] = situation.request.cluster or {}
     loads = cluster.get("pod_demands", {}).get("nodes", {})
     workers = [node for node in cluster.get("nodes", ()) if not node["control_plane"] and node["name"] in loads]
     usable = [node["name"] for node in workers if node["ready"] and not node["unschedulable"] and not node["taints"]]
