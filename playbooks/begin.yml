@@ -27,6 +27,13 @@
       run_once: true
       register: walk
 
+    # Those of an earlier round or procedure would count for this one.
+    - name: Forget earlier visits
+      ansible.builtin.set_fact:
+        visit_began: null
+        visit_ended: null
+      run_once: true
+
     # Also after another playbook of this run that had rules.
     - name: Prepare the gates, hooks and stops
       ansible.builtin.include_tasks: tasks/maintenance/rules.yml

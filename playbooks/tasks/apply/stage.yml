@@ -14,3 +14,11 @@
       ansible.builtin.import_tasks: record.yml
       vars:
         __recorded: "{{ planned.plan.apply | default({}) | combine(__apply_outline.apply | default({}), {'stage': __entered}) }}"
+
+    # Later comparisons read these wherever they are defined.
+    - name: Forget the files of the stage before
+      ansible.builtin.set_fact:
+        control_plane_files_written: {}
+        stored_files: {}
+      when: __entered in ['look_again', 'upgrade', 'plan_site']
+      run_once: true

@@ -6,13 +6,6 @@
     wave_moment: listed
   when: inventory_hostname == ansible_play_hosts | first
 
-# After a stop, the report would show those of the round before.
-- name: Forget earlier visits
-  ansible.builtin.set_fact:
-    visit_began: null
-    visit_ended: null
-  when: visit_began is defined
-
 # Ansible ends a whole run at a task that it cannot parse, such as one with an unknown module. Better now than on a drained node.
 - name: Load the hooks without running them
   ansible.builtin.include_tasks: visit_hook_syntax.yml

@@ -14,8 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 
-# So many changes of one input are named one by one.
-NAMED = 2
+# The changes of one input are named one by one if they take no more characters.
+WIDTH = 100
 # So many rows of a comparison are printed as they are.
 FEW = 12
 # The first pattern that a difference's subject has names its input.
@@ -61,11 +61,11 @@ def input_of(difference: Difference, inputs: Mapping[str, Any]) -> str:
 def _said(differences: Sequence[Difference]) -> str:
     # The cluster's documents repeat what the nodes have.
     own = [one for one in differences if one.subject.partition(" ")[0] not in DOCUMENTS] or differences
-    changes = list(dict.fromkeys(map(str, own)))
-    if len(changes) <= NAMED:
-        return "; ".join(changes)
+    if len(named := "; ".join(dict.fromkeys(map(str, own)))) <= WIDTH:
+        return named
     parts = dict.fromkeys("files" if one.subject.startswith("/") else one.subject.partition(" ")[0] for one in own)
-    return f"{len({one.subject for one in own})} settings, in {listed(parts)}; --diff lists them"
+    count = len({one.subject for one in own})
+    return f"{count} setting{'s' * (count > 1)}, in {listed(parts)}; --diff lists them"
 
 
 def rows(differences: Sequence[Difference], inputs: Mapping[str, Any], in_full: bool) -> list[str]:
@@ -73,7 +73,8 @@ def rows(differences: Sequence[Difference], inputs: Mapping[str, Any], in_full: 
     if in_full:
         return each_difference(differences)
     grouped: dict[str, list[Difference]] = {}
-    for one in differences:
+    # Several inputs need the directory of the API server's files, and none of them has changed it.
+    for one in [one for one in differences if not re.search(r"api-server-files|apiServer\.extraVolumes", one.subject)] or differences:
         grouped.setdefault(input_of(one, inputs), []).append(one)
     return aligned(([name], _said(own)) for name, own in grouped.items())
 

@@ -33,11 +33,11 @@ def _step(heading: str, details: Sequence[str] = ()) -> list[str]:
     return [heading, *(f"  {line.removeprefix('Plan: ')}" for line in details)]
 
 
-def _numbered(steps: Sequence[Sequence[str]]) -> list[str]:
+def _numbered(state: Mapping[str, Any], steps: Sequence[Sequence[str]]) -> list[str]:
     lines = [f"Plan: apply takes {len(steps)} step{'s' * (len(steps) > 1)}, in this order."]
     for number, (heading, *details) in enumerate(steps, 1):
         lines += [f"{number}. {heading}", *(f" {line}" for line in details)]
-    return lines
+    return [*lines, *(["Downtime: the API is unavailable whenever the only control plane restarts."] if state["has_one_control_plane"] else [])]
 
 
 def _site(state: Mapping[str, Any], corrections: Sequence[str]) -> Iterator[list[str]]:
@@ -74,7 +74,7 @@ def before_endpoint(state: Mapping[str, Any]) -> list[str]:
     steps = [_step(f"Change the endpoint to {state['new_endpoint']}.")]
     steps += [_step(f"Join {abridged(state['joining'], SHOWN)}.")] if state["joining"] else []
     steps += [_upgrade(state)] if "upgrade" in state["needed"] else []
-    return _numbered([*steps, _reconfigure(Settings()), *([ENCRYPT] if "rotate_encryption_key" in state["needed"] else [])])
+    return _numbered(state, [*steps, _reconfigure(Settings()), *([ENCRYPT] if "rotate_encryption_key" in state["needed"] else [])])
 
 
 def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Settings) -> Outline:
@@ -94,7 +94,7 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
     site, between = list(_site(state, corrections)), [described[name] for name in rolling]
     last = _step("Correct what else differs on the hosts then.")
     steps = [*site, *between, last] if begins_with_site else [*between, *site, *([] if site else [last])]
-    return Outline([*(["first_site"] if begins_with_site else []), *rolling, "plan_site", "site"], _numbered(steps))
+    return Outline([*(["first_site"] if begins_with_site else []), *rolling, "plan_site", "site"], _numbered(state, steps))
 
 
 def totals(reports: Sequence[Mapping[str, Any]]) -> list[str]:

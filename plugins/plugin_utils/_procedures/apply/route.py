@@ -53,6 +53,7 @@ class Route(TypedDict):
     """Why `reconfigure` cannot begin, should it be due."""
     new_version: str
     new_endpoint: str
+    has_one_control_plane: bool
 
 
 def with_version(request: Request, version: str) -> Request:
@@ -123,6 +124,7 @@ def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
         settings_refusal=refusal,
         new_version=situation.inputs.kubernetes_version if upgrades else "",
         new_endpoint=situation.endpoint_host_port if moves else "",
+        has_one_control_plane=len(situation.control_planes) == 1,
     )
     return {**plan, **settings, "summary": [], "apply": route}
 
