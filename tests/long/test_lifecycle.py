@@ -90,8 +90,14 @@ def test_verify_passes(cluster):
 
 
 @needs(UPGRADED, ALL)
-def test_site_changes_nothing_a_second_time(cluster):
-    assert steps.in_terminal(cluster, "site").says("4 hosts, none changed").lines("  ✓ |^Corrected") == []
+def test_status_finds_it_fine(cluster):
+    with steps.no_bytecode_written():
+        cluster.run("status").says("^The cluster kubernetes is fine", "✓ Nodes +4 of 4 Ready", "✓ etcd +3 of 3")
+
+
+@needs(UPGRADED, ALL)
+def test_apply_finds_nothing_to_do(cluster):
+    assert steps.in_terminal(cluster, "apply").says("4 hosts, none changed").lines("  ✓ |^Corrected") == []
 
 
 @pytest.mark.needs(UPGRADED, ALL)

@@ -12,7 +12,7 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 
 # Of a host's changes, so many are printed.
-SHOWN = 6
+SHOWN = 4
 # One of the many files that the lookup _host_program puts beside a program.
 PROGRAM_MODULE = re.compile(r"(/\S+)/ansible_collections/\S+\.py$")
 # What several changes of one program's files and units come to, by a pattern of those.

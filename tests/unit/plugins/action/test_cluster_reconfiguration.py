@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import
 
 from builders.actions import run_action
 
-PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1"}
+PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1", "inputs": {}}
 
 
 def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch, needs_drain: bool = False) -> dict[str, Any]:

@@ -236,7 +236,7 @@ def test_etcd_that_refuses_the_certificate_is_not_waited_for(clock):
 
 
 def test_the_members_of_an_external_etcd(monkeypatch):
-    monkeypatch.setattr(etcd, "asker_with", lambda _context: Etcd(1, str(CLOSED)))
+    monkeypatch.setattr(etcd, "asker_with", lambda _context, _timeout: Etcd(1, str(CLOSED)))
     monkeypatch.setattr(external, "client", answering(None))
     assert external.read({"endpoints": URLS[:1]}, None)["problem"] is None
     assert etcd.first_healthy(Etcd(1, str(CLOSED)), URLS[:1]) == URLS[0]

@@ -92,7 +92,7 @@ def test_reconfigure_and_a_rotation_encrypt_an_existing_cluster() -> None:
 
 def test_a_rotation_before_reconfigure_does_nothing_and_says_what_comes_first() -> None:
     made = plan(found=encrypting(None), cluster=CLUSTER, procedure="rotate_encryption_key")
-    assert made["todo"] == [] and "quorum.kubeadm.reconfigure" in made["closing"][0] and not is_protected(made)
+    assert made["todo"] == [] and "quorum.kubeadm.apply" in made["closing"][0] and not is_protected(made)
 
 
 def test_reconfigure_begins_only_with_all_control_planes_and_no_file_of_the_owner() -> None:

@@ -478,7 +478,7 @@ def test_api_servers_that_encrypt_have_a_line() -> None:
     assert line(used) == f"✓ {name}: secrets by secretbox new"
     assert line({}).startswith(f"– {name}: not checked")
     other = {"in_force": False, "problem": "it has other keys"}
-    advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+    advice = "run `ansible-playbook quorum.kubeadm.apply`"
     assert line({**used, "cp2": other, "cp3": other}) == f"✗ {name}: cp2, cp3: it has other keys: {advice}"
     world.found["cp2"]["encryption"] = {"flag": "/etc/kubernetes/api-server/encryption.json", "layout": None}
     assert line({**used, "cp2": other}).endswith("quorum.kubeadm.repair`")
