@@ -17,6 +17,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._bundle.bundle_files import BundleError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drift.predictions import PREDICTIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import is_empty_loop
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import ROLES, Call, Scope, TaskWalk, Unpredictable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle.bundle_offers import OFFERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES, SECRETS
@@ -74,7 +75,7 @@ def as_worker(variables: Mapping[str, Any], templar: Templar) -> Worker | None:
     view = worker_view(variables["planned"]["plan"], variables["inventory_hostname"], variables.get("found", {}).get("node", {}))
     if view is None:
         return None
-    names = (name for name in variables if name in PAST_THE_PLAN)
+    names = (name for name in variables if name in PAST_THE_PLAN and not is_empty_loop(variables[name]))
     values = resolved(variables, names, templar.copy_with_new_env(available_variables=variables).template)
     return None if any(isinstance(value, Untemplated) for value in values.values()) else Worker(view, values)
 

@@ -35,3 +35,8 @@ def is_skipped(hostvars: Mapping[str, Any]) -> bool:
     """Whether `apply` is in a stage that is not due. Ansible cannot skip an imported playbook, so its plays get no hosts."""
     state = apply_state(hostvars)
     return bool(state) and state["stage"] not in (*state["checks"], *state.get("work", ()))
+
+
+def is_empty_loop(value: object) -> bool:
+    """Whether a value is the result of a loop without items, as an earlier playbook of the run leaves it. Ansible warns when that is copied."""
+    return isinstance(value, Mapping) and "skipped_reason" in value

@@ -17,6 +17,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import is_empty_loop
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 KEYWORDS = frozenset({"name", "when", "vars", "register", "loop", "check_mode", "changed_when", "run_once", "no_log", "throttle"})
@@ -146,7 +147,8 @@ class TaskWalk:
         templar = self._templar_of(scope._replace(defaults={**scope.defaults, **defaults}, local={**own, **scope.local}, extra={**scope.extra, **magic}))
 
         def values(variables: Task) -> Task:
-            return {key: _value(value, templar) for key, value in variables.items() if key.lstrip("_").startswith(f"{role.name}_")}
+            prefixed = ((key, value) for key, value in variables.items() if key.lstrip("_").startswith(f"{role.name}_"))
+            return {key: _value(value, templar) for key, value in prefixed if not is_empty_loop(value)}
 
         extra, local = {**values(scope.extra), **magic}, {**own, **values(scope.local)}
         self.file(f"{tasks_from}.yml", Scope(role / "tasks", values(scope.variables), values(scope.parameters), extra, local, defaults))
