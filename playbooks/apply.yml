@@ -97,7 +97,7 @@
   ansible.builtin.import_playbook: tasks/apply/site.yml
 
 - name: Finish
-  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts(always=true) }}"
   gather_facts: false
   tasks:
     - name: Print the totals

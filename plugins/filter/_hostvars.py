@@ -54,9 +54,9 @@ def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list
     return [str(host) for host in scope["hosts"][play]] if scope and not is_skipped(hostvars) else []
 
 
-def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = ":".join(Groups._fields)) -> list[str]:
+def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = ":".join(Groups._fields), always: bool = False) -> list[str]:
     """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
-    if is_skipped(hostvars):
+    if is_skipped(hostvars) and not always:
         return []
     pattern = ":".join(cluster_groups(stored_once(hostvars, "groups"), pattern.split(":"))) or pattern
     return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]

@@ -18,6 +18,10 @@ DOCUMENTATION:
       description: The other hosts of the play.
       type: str
       default: control_planes:workers:proxies
+    always:
+      description: Whether to return them also in a stage of C(apply) that is not due.
+      type: bool
+      default: false
 
 EXAMPLES: |
   # See playbooks/begin.yml.

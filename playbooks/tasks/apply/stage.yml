@@ -1,7 +1,7 @@
 ---
 # Enters the stage `__entered`. If that is not due, no play gets a host until the next one: see is_skipped in plugin_utils/_ansible/stored_results.py.
 - name: Choose the next step
-  hosts: "{{ groups | default({}) | quorum.kubeadm._cluster_groups }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts(always=true) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -30,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import read_rules, rule_lines, rule_warnings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import Rules, read_rules, rule_lines, rule_warnings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
@@ -126,7 +126,7 @@ class ActionModule(ControllerAction):
             procedure, hosts = request.procedure, request.hosts
             request = prepared(request, files)
             plan = self._plan(request, task_vars)
-            rules = read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
+            rules = self._rules(request, plan, task_vars)
         except RefusedPlan as refused:
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
@@ -147,6 +147,9 @@ class ActionModule(ControllerAction):
 
     def _plan(self, request: Request, _task_vars: dict[str, Any]) -> Plan:
         return make_plan(request)
+
+    def _rules(self, request: Request, plan: Plan, task_vars: dict[str, Any]) -> Rules:
+        return read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
 
     def _has_begun(self, task_vars: dict[str, Any]) -> bool:
         """Only a playbook that plans again, after a part of its work, passes `everybody`."""

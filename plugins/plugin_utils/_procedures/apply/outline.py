@@ -42,7 +42,7 @@ def _numbered(state: Mapping[str, Any], steps: Sequence[Sequence[str]]) -> list[
 
 def _site(state: Mapping[str, Any], corrections: Sequence[str]) -> Iterator[list[str]]:
     if corrections:
-        yield _step("Correct these. No pod restarts.", [row.strip() for row in corrections])
+        yield _step("Correct these. No node is drained.", [row.strip() for row in corrections])
     if state["joining"]:
         yield _step(
             f"Join {abridged(state['joining'], SHOWN)}.", [line.strip() for line in state["joins"] if line.startswith("  ") or "compare" not in state["checks"]]
@@ -77,6 +77,15 @@ def before_endpoint(state: Mapping[str, Any]) -> list[str]:
     return _numbered(state, [*steps, _reconfigure(Settings()), *([ENCRYPT] if "rotate_encryption_key" in state["needed"] else [])])
 
 
+def obstacles(state: Mapping[str, Any], settings: Settings) -> list[str]:
+    """What would stop a later step. A host that joins first may remove what stops `reconfigure`."""
+    if state.get("upgrade", {}).get("needs_site") and "compare" not in state["checks"]:
+        write = f"apply that first, with cluster_kubernetes_version {state['held_version']} and only the settings that this version has"
+        return [f"the upgrade: needs the new worker or Calico, which the inventory does not allow at the cluster's version; {write}"]
+    is_due = settings.rows or "rotate_encryption_key" in state["needed"]
+    return list(state["settings_refusal"]) if is_due and not state["joins_first"] else []
+
+
 def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Settings) -> Outline:
     """`state` has the route, and the upgrade's part if that was checked. `corrections` are the rows of `site` for hosts that are members."""
     if state["new_endpoint"]:
@@ -87,13 +96,13 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
         return Outline(["site"], [*state["joins"], *(["Plan: correct what differs from the inventory.", *corrections] if corrections else [])])
     upgrade = state.get("upgrade", {})
     drains = upgrade.get("drains") or settings.drained
-    needs_workers = state["joining"] and (upgrade.get("lacks_nodes") or (drains and state["joins_before_drains"]))
+    is_needed = upgrade.get("needs_site") or (drains and state["joins_before_drains"])
     # An upgrade may need what is corrected, such as a registry mirror.
-    begins_with_site = is_compared and bool(state["joins_first"] or needs_workers or corrections)
+    begins_with_site = is_compared and bool(state["joins_first"] or is_needed or corrections)
     described = {"upgrade": _upgrade(state), "reconfigure": _reconfigure(settings), "rotate_encryption_key": ENCRYPT}
     site, between = list(_site(state, corrections)), [described[name] for name in rolling]
     last = _step("Correct what else differs on the hosts then.")
-    steps = [*site, *between, last] if begins_with_site else [*between, *site, *([] if site else [last])]
+    steps = [*(site or [_step("Update the pod network.")]), *between, last] if begins_with_site else [*between, *site, *([] if site else [last])]
     return Outline([*(["first_site"] if begins_with_site else []), *rolling, "plan_site", "site"], _numbered(state, steps))
 
 

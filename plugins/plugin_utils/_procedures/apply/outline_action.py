@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_res
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.outline import Settings, outline, totals
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.outline import Settings, obstacles, outline, totals
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import COMPONENTS, drained, reconfiguration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
@@ -41,15 +41,16 @@ class ActionModule(ControllerAction):
         if "compare" in state["checks"] and not plan["initialise"]:
             seen = drift_action.gathered({**arguments, "plan": plan.get("settings", plan)}, task_vars)
             settings = settings_of(seen, self._task.diff)
-            if settings.rows and state["settings_refusal"]:
-                heading = f"{APPLY.playbook} cannot change these settings now; nothing on any host was changed."
-                return refuse("\n".join([heading, *settings.rows, *(f"- {one}" for one in state["settings_refusal"])]), len(state["settings_refusal"]))
             if settings.rows and (lost := judge("reconfigure", Seen(*map(plain, seen))).refusal):
                 return refuse("\n".join(lost), "settings would be lost")
+        if problems := obstacles(state, settings):
+            heading = f"{APPLY.playbook} cannot {'continue' if state['has_changed'] else 'begin; nothing on any host was changed'}."
+            return refuse("\n".join([heading, *settings.rows, *(f"- {one}" for one in problems)]), len(problems))
         made = outline(state, corrections.rows(arguments["corrections"]), settings)
         stops = self._task.check_mode and made.work != ["site"]
         print_lines([] if stops else made.lines)
-        return {"changed": False, "apply": {"work": [] if stops else made.work, "unprinted": made.lines if stops else []}}
+        warnings = [f"Defaults that need restarts stay as they are, because of {one}" for one in state["settings_refusal"] if not state["joins_first"]]
+        return {"changed": False, "warnings": warnings, "apply": {"work": [] if stops else made.work, "unprinted": made.lines if stops else []}}
 
 
 class Totals(ControllerAction):

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply import outline, route
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 
 
 def as_stage(request: Request, held_version: str) -> Request:
@@ -45,6 +46,10 @@ class ActionModule(plan_action.ActionModule):
         if request.procedure.name != APPLY.name:
             return super()._plan(request, task_vars)
         plan = route.first_plan(request, self._task.check_mode)
+        plan["apply"]["has_changed"] = bool(state.get("new_endpoint"))
+        if not plan["initialise"]:
+            # Only to refuse a gate or a hook that is wrong.
+            self._rules(replace(request, procedure=RECONFIGURE), cast(Plan, plan), task_vars)
         if plan["apply"]["new_endpoint"] and not state and not self._task.check_mode:
             print_lines(outline.before_endpoint(plan["apply"]))
         return cast(Plan, plan)
@@ -52,5 +57,5 @@ class ActionModule(plan_action.ActionModule):
     def _has_begun(self, task_vars: dict[str, Any]) -> bool:
         state = apply_state(task_vars["hostvars"])
         if state and "everybody" not in task_vars:
-            return bool(state["stage"] in state.get("work", [])[1:] or (state["new_endpoint"] and state["stage"] != "change_endpoint"))
+            return bool(state["stage"] in state.get("work", [])[1:] or state["has_changed"] or (state["new_endpoint"] and state["stage"] != "change_endpoint"))
         return super()._has_begun(task_vars)

@@ -5,15 +5,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import drain_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, situation_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.findings import left_by
@@ -21,7 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.table 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply import needs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.checks import check_upgrade_path
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.checks import check_retired_key
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.checks import check_upgrade_calico, check_upgrade_path
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 
 # For a cluster that gets another version first, with whose settings `site` cannot be planned now.
@@ -84,10 +87,18 @@ def _site(request: Request, situation: Situation, held: str) -> Plan | None:
         return None
 
 
+def _check_later_steps(situation: Situation, needed: Mapping[str, bool], interrupted: str) -> Iterator[Problem]:
+    if needed["upgrade"] and interrupted in (RECONFIGURE.name, ROTATE_ENCRYPTION_KEY.name):
+        write = f"write the cluster's version, {situation.configured_version}, until `ansible-playbook {APPLY.playbook}` has finished that"
+        yield Problem(f"{PREFIX}kubernetes_version", f"needs an upgrade, but {interrupted} did not finish", write)
+    if needed["rotate_encryption_key"]:
+        yield from check_retired_key(needs.seen_by(ROTATE_ENCRYPTION_KEY, situation))
+
+
 def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
     """The plan of `site` as far as there can be one, with the route as `apply`. Raises RefusedPlan."""
-    situation, problems = situation_of(replace(request, postpones_downloads=False))
-    exists = not problems and situation.configured_version is not None and not situation.course.initialise
+    situation, of_inputs = situation_of(request)
+    exists = not of_inputs and situation.configured_version is not None and not situation.course.initialise
     interrupted = left_by(situation) if exists and left_by(situation) in APPLIED else ""
     moves, upgrades = exists and needs.changes_endpoint(situation), exists and needs.upgrades(situation)
     is_mixed = exists and situation.upgrade_under_way
@@ -110,9 +121,11 @@ def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
     needed = {
         "upgrade": upgrades,
         # The defaults depend on the version, and the settings on the members.
-        "reconfigure": upgrades or grows or bool(exists and situation.left_in_maintenance) or interrupted == RECONFIGURE.name,
+        "reconfigure": upgrades or grows or interrupted == RECONFIGURE.name or bool(exists and situation.left_in_maintenance and not interrupted),
         "rotate_encryption_key": exists and needs.encrypts(situation),
     }
+    if problems := list(_check_later_steps(situation, needed, interrupted)):
+        raise RefusedPlan(problems, APPLY)
     route = Route(
         checks=[stage for stage, is_due in due.items() if is_due],
         needed=[name for name, is_due in needed.items() if is_due],
@@ -130,12 +143,16 @@ def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
 
 
 def upgrade_check(request: Request) -> dict[str, Any]:
-    """The plan of the upgrade before anything has changed. Pods that have no other node are no obstacle if a worker can join first."""
+    """The plan of the upgrade before anything has changed. What `site` can remove first is no obstacle: too few workers, and an old Calico."""
     situation, _problems = situation_of(request)
-    may_join = any(host.in_run and host.state == "clean" and not host.control_plane for host in situation.nodes)
-    plan = make_plan(replace(request, procedure=replace(request.procedure, aspects=request.procedure.aspects | {"joins first"})) if may_join else request)
+    procedure = request.procedure
+    if any(host.in_run and host.state == "clean" and not host.control_plane for host in situation.nodes):
+        procedure = replace(procedure, aspects=procedure.aspects | {"joins first"})
+    awaits_calico = situation.inputs.pod_network == "calico" and not situation.calico_installed and any(check_upgrade_calico(situation))
+    if awaits_calico:
+        procedure = replace(procedure, checks=tuple(check for check in procedure.checks if check is not check_upgrade_calico))
+    plan = make_plan(replace(request, procedure=procedure))
     visited = [host for host in all_hosts(plan["order"]) if host in plan["todo"]]
-    drained = [host for host in visited if plan["drains"] and host in plan["nodes"]]
-    lacks_nodes = not situation.said(SKIP_DRAIN) and any(drain_checks.check_destinations(situation, [situation.hosts[host] for host in drained]))
-    told = {"lines": plan["summary"], "visited": visited, "drains": bool(drained), "lacks_nodes": lacks_nodes}
-    return {**plan, "summary": [], "apply": {"upgrade": told}}
+    drained = [situation.hosts[host] for host in visited if plan["drains"] and host in plan["nodes"]]
+    needs_site = awaits_calico or any(drain_checks.check_destinations(situation, drained))
+    return {**plan, "summary": [], "apply": {"upgrade": {"lines": plan["summary"], "visited": visited, "drains": bool(drained), "needs_site": needs_site}}}

@@ -65,7 +65,7 @@ def _runs(evidence: Evidence, facts: Facts, causes: Sequence[Cause]) -> Row:
         is_suspended = SUSPENDED in evidence.nodes[cordoned[0]]["annotations"] and cordoned[0] in hosts
         command = resume_command(hosts[cordoned[0]]) if is_suspended else f"kubectl uncordon {cordoned[0]}"
         step = "" if row.steps else f"when the work on {cordoned[0]} is done, run `{command}`"
-        row.add("warning", f"out of service: {named(cordoned)}", step)
+        row.add("warning", f"{'suspended' if is_suspended and len(cordoned) == 1 else 'out of service'}: {named(cordoned)}", step)
     return row
 
 
@@ -84,7 +84,7 @@ def _steps(rows: Sequence[Row], facts: Facts, causes: Sequence[Cause]) -> list[s
         steps = {row.name: row.steps for row in rows}
         return [*steps["Runs"], *steps.get("Damage", ()), *(steps["Nodes"][:1] if facts.silent else ())]
     if urgent := [row for row in rows if row.level == "attention" and row.name != "Backup"]:
-        rows = [*sorted(urgent, key=lambda row: row.name not in FIRST), *(row for row in rows if row.name == "Backup" and facts.cluster)]
+        rows = [*sorted(urgent, key=lambda row: row.name not in FIRST), *(row for row in rows if row.name in ("Backup", "Runs") and facts.cluster)]
         return list(dict.fromkeys(step for row in rows for step in row.steps)) or [RUN_VERIFY]
     return list(dict.fromkeys(step for row in rows for step in row.steps))
 

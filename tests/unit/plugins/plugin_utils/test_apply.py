@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
@@ -77,7 +78,7 @@ def test_hosts_are_compared_with_the_clusters_version_before_an_upgrade():
         (existing(OLD, new=("w3",), free=500), {}, True),
         (existing(OLD, new=("w3",), free=500), {"drains": False}, False),
         (existing(OLD, new=("w2", "w3")), {}, True),
-        (existing(OLD, new=("w3",)), {"lacks_nodes": True}, True),
+        (existing(OLD, new=("w3",)), {"needs_site": True}, True),
         (existing(OLD, new=("w3",)), {"corrections": ["w1  configure containerd"]}, True),
         (existing(OLD, new=("cp2", "cp3")), {}, True),
     ],
@@ -119,6 +120,30 @@ def test_the_endpoint_changes_first_and_a_check_ends_with_its_plan():
 def test_an_interrupted_procedure_continues_before_site_touches_a_host(there, due):
     assert first(there)["apply"]["checks"] == ["outline"]
     assert work(there) == due
+
+
+def test_a_node_that_a_rotation_has_left_is_returned_by_the_rotation():
+    there = existing(lease="rotate_encryption_key")
+    there["cluster"]["nodes"][1]["annotations"] = {MAINTENANCE: "run"}
+    assert work(there) == ["rotate_encryption_key", "plan_site", "site"]
+
+
+def test_an_upgrade_after_an_interrupted_reconfiguration_is_refused_with_the_version_to_write():
+    with pytest.raises(RefusedPlan, match=f"write the cluster's version, {OLD}"):
+        first(existing(OLD, lease="reconfigure"))
+
+
+def test_encryption_is_not_promised_while_reconfigure_cannot_begin():
+    there = existing()
+    there["cluster"]["nodes"][-1]["ready"] = False
+    assert "w3" in outline.obstacles(first(there, {"cluster_encryption_provider": None})["apply"], outline.Settings())[0]
+    assert outline.obstacles(first(there)["apply"], outline.Settings()) == []
+
+
+def test_a_calico_that_the_upgrade_needs_comes_first():
+    there = existing(OLD)
+    there["cluster"]["addons"]["calico-node"] = "quay.io/calico/node:v3.30.0"
+    assert work(there) == ["first_site", *ROLLING]
 
 
 def test_another_interrupted_procedure_is_refused_with_its_command():
