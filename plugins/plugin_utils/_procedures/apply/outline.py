@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import takewhile
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
@@ -44,9 +45,9 @@ def _site(state: Mapping[str, Any], corrections: Sequence[str]) -> Iterator[list
     if corrections:
         yield _step("Correct these. No node is drained.", [row.strip() for row in corrections])
     if state["joining"]:
-        yield _step(
-            f"Join {abridged(state['joining'], SHOWN)}.", [line.strip() for line in state["joins"] if line.startswith("  ") or "compare" not in state["checks"]]
-        )
+        # Below its heading, the plan of `site` has a row for each kind of host, and then those for the endpoint, which stays.
+        rows = takewhile(lambda row: not row.startswith("endpoint "), (line.strip() for line in state["joins"][1:]))
+        yield _step(f"Join {abridged(state['joining'], SHOWN)}.", [row for row in rows if not row.endswith(" HAProxy")])
 
 
 def _upgrade(state: Mapping[str, Any]) -> list[str]:
@@ -55,7 +56,7 @@ def _upgrade(state: Mapping[str, Any]) -> list[str]:
         return _step(heading, ["Its plan and its checks follow when it starts."])
     told = state["upgrade"]
     cost = "are drained, and their components restart" if told["drains"] else "keep their pods, and their components restart"
-    return _step(heading, [*told["lines"], f"{abridged(told['visited'], SHOWN)} {cost}."])
+    return _step(heading, [*(line for line in told["lines"] if "and then to" in line or not line.startswith("Plan: upgrades")), f"{abridged(told['visited'], SHOWN)} {cost}."])
 
 
 def _reconfigure(settings: Settings) -> list[str]:

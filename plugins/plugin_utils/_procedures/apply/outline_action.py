@@ -20,8 +20,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
 
-def settings_of(seen: Seen, in_full: bool) -> Settings:
+def settings_of(seen: Seen, is_upgraded: bool, in_full: bool) -> Settings:
     drift = compare(seen)
+    # The upgrade replaces the images first.
+    drift = drift._replace(differences=[one for one in drift.differences if not (is_upgraded and one.subject.endswith((" image", ".imageTag")))])
     made = reconfiguration(drift, seen.plan)
     return Settings(
         rows=by_input.rows([one for one in drift.differences if one.procedure == "reconfigure"], seen.plan["inputs"], in_full),
@@ -40,7 +42,7 @@ class ActionModule(ControllerAction):
         state, plan, settings = plain(apply_state(task_vars["hostvars"])), arguments["plan"], Settings()
         if "compare" in state["checks"] and not plan["initialise"]:
             seen = drift_action.gathered({**arguments, "plan": plan.get("settings", plan)}, task_vars)
-            settings = settings_of(seen, self._task.diff)
+            settings = settings_of(seen, bool(state["held_version"]), self._task.diff)
             if settings.rows and (lost := judge("reconfigure", Seen(*map(plain, seen))).refusal):
                 return refuse("\n".join(lost), "settings would be lost")
         if problems := obstacles(state, settings):
