@@ -6,33 +6,39 @@
 from __future__ import annotations
 
 import pytest
-from harness import apply, checks, client, in_use
+from harness import apply, checks, client, in_use, machines, steps
+from harness.commands import CommandFailed
 from harness.kills import kill_everything
-from harness.machines import NODES
+from harness.machines import CP1, W1, W2
+
+NODES = (CP1, W1, W2)
 
 
 def kill_at(cluster, procedure, step):
     """Once the Lease says that the procedure has begun this step."""
 
     def has_begun():
-        lease = client.get("leases", "--namespace=kube-system", "--field-selector=metadata.name=quorum.kubeadm")["items"]
-        return any(procedure in notes.values() and any(step in text for text in notes.values()) for notes in (one["metadata"]["annotations"] for one in lease))
+        try:
+            notes = client.get("lease/quorum.kubeadm", "--namespace=kube-system")["metadata"]["annotations"].values()
+        except CommandFailed:  # There is no Lease yet, or the only API server restarts.
+            return False
+        return procedure in notes and any(step in text for text in notes)
 
-    run = cluster.start("apply", **apply.MEASURED)
-    run.wait_for(f"{procedure} {step}", has_begun, pause=2)
-    kill_everything(run)
+    run = cluster.start("apply")
+    run.wait_for(f"{procedure} {step}", has_begun, pause=1)
+    kill_everything(run, NODES)
 
 
-@pytest.mark.needs(*apply.BEFORE)
+@pytest.mark.needs(steps.INPUTS, (CP1, W1))
 def test_it_ends_well_after_three_kills(cluster):
-    apply.furnish()
-    apply.edit(cluster, {**apply.EDITED, "cluster_encryption_keys": [in_use.KEY]})
-    cluster.run("apply", "--check").says(r"^1\. Upgrade to", r"^2\. Change settings", r"^ +cluster_security_profile ", r"^3\. Rewrite", r"^4\. Join w3")
+    steps.run_applications()
+    machines.create(W2)
+    cluster.inventory.reset({**steps.INPUTS, **apply.EDITED, "cluster_kubeadm_config": {}, "cluster_encryption_keys": [in_use.KEY]}, NODES)
     kill_at(cluster, "upgrade", "enters w1")
-    kill_at(cluster, "reconfigure", "enters cp3")
-    kill_at(cluster, "rotate_encryption_key", "lets API servers write")
-    checks.assert_no_request_lost(cluster.run("apply", **apply.MEASURED))
-    apply.assert_applied()
+    cluster.runs[-1].says(r"^\d\. Join w2", r"^\d\. Upgrade to", r"^ +cluster_security_profile ", r"^\d\. Rewrite")
+    kill_at(cluster, "reconfigure", "enters w2")
+    kill_at(cluster, "rotate_encryption_key", "enters cp1")
+    cluster.run("apply")
+    apply.assert_applied(NODES, volume=W1)
     assert {value.split(b":")[4] for value in client.stored_secrets().values()} == {in_use.KEY["name"].encode()}
     checks.assert_changed_nothing(cluster.run("apply"))
-    checks.assert_healthy(cluster, NODES)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from . import checks, client, in_use, machines
 from .inventory import PREVIOUS, VERSION
-from .machines import CP1, NODES, W3
+from .machines import CP1, NODES, W2, W3
 
 NAME = "k8s.lab.test"
 EDITED = {"cluster_kubernetes_version": VERSION, "cluster_extra_sans": [NAME], "cluster_security_profile": "hardened"}
@@ -31,10 +31,10 @@ def assert_no_request_failed(run):
     return run
 
 
-def assert_applied():
-    checks.assert_version(VERSION, NODES)
+def assert_applied(nodes=NODES, volume=W2):
+    checks.assert_version(VERSION, nodes)
     assert f"DNS:{NAME}" in CP1.run("openssl", "x509", "-noout", "-text", "-in", "/etc/kubernetes/pki/apiserver.crt")
     assert "--profiling=false" in "".join(CP1.running("kube-apiserver"))
-    assert "seccompDefault: true" in W3.read("/var/lib/kubelet/config.yaml")
-    checks.assert_idle(NODES)
-    in_use.assert_intact()
+    assert "seccompDefault: true" in nodes[-1].read("/var/lib/kubelet/config.yaml")
+    checks.assert_idle(nodes)
+    in_use.assert_intact(volume)
