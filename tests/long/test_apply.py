@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from harness import apply, checks, client, in_use, machines, steps
-from harness.commands import CommandFailed
 from harness.kills import kill_everything
 from harness.machines import CP1, W1, W2
 
@@ -18,10 +17,7 @@ def kill_at(cluster, procedure, step):
     """Once the Lease says that the procedure has begun this step."""
 
     def has_begun():
-        try:
-            notes = client.get("lease/quorum.kubeadm", "--namespace=kube-system")["metadata"]["annotations"].values()
-        except CommandFailed:  # There is no Lease yet, or the only API server restarts.
-            return False
+        notes = client.get("lease/quorum.kubeadm", "--namespace=kube-system")["metadata"]["annotations"].values()
         return procedure in notes and any(step in text for text in notes)
 
     run = cluster.start("apply")
