@@ -38,5 +38,5 @@ STATUS = Procedure(
     needs_hosts=False,
     prepare=_prepare,
     planned=_planned,
-    questions=lambda _host, _words: {"glance": True, "reboot_hint": True},
+    questions=lambda _host, _words: {"glance": True, "reboot_hint": True, "stored_secrets": True},
 )

@@ -51,7 +51,7 @@ def test_the_revision_of_etcd_matters_to_a_restore_alone() -> None:
 
 
 def test_stored_secrets_matter_to_those_that_print_the_protections() -> None:
-    assert {name for name in PROCEDURES if questions({}, name).get("stored_secrets")} == {"apply", "site", "verify"}
+    assert {name for name in PROCEDURES if questions({}, name).get("stored_secrets")} == {"apply", "site", "status", "verify"}
 
 
 def test_files_that_a_component_needs() -> None:
