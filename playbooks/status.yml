@@ -4,11 +4,13 @@
   hosts: "{{ lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false
   tasks:
-    - name: Read the SSH timeout of Ansible's settings and the command line
+    - name: Read SSH's options of Ansible's settings and the command line
       ansible.builtin.set_fact:
         __status_ssh_timeout: "{{ lookup('ansible.builtin.config', 'timeout', plugin_type='connection', plugin_name='ssh', show_origin=true) }}"
+        __status_ssh_args: "{{ lookup('ansible.builtin.config', 'ssh_args', plugin_type='connection', plugin_name='ssh') }}"
       vars:
-        # The lookup would return that of the first host.
+        # The lookup would return those of the first host.
+        ansible_ssh_args: null
         ansible_ssh_timeout: null
       run_once: true
 
@@ -21,8 +23,10 @@
     # A second is too short for a busy member, so only if one may be off.
     __look_etcd_timeout: "{{ 1 if ansible_play_hosts | map('extract', hostvars) | selectattr('found.problem', 'defined') | list else 3 }}"
     # A variable of a play ranks above the inventory and Ansible's settings, so it has to pass them on.
-    ansible_ssh_timeout: >-
-      {{ hostvars[inventory_hostname].ansible_ssh_timeout | default(3 if __status_ssh_timeout[1] == 'default' else __status_ssh_timeout[0]) }}
+    # Not Ansible's own timeout, which also limits sudo on a host that is only busy. SSH takes the first value that it is given.
+    ansible_ssh_args: >-
+      {{ hostvars[inventory_hostname].ansible_ssh_args | default(__status_ssh_args) }}
+      {{ '-o ConnectTimeout=3' if __status_ssh_timeout[1] == 'default' and 'ansible_ssh_timeout' not in hostvars[inventory_hostname] else '' }}
     # A connection that an earlier run has left open to a host that has lost its power since would hang for minutes.
     ansible_control_path: none
 

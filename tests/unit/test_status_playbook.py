@@ -62,5 +62,5 @@ def test_a_healthy_cluster_and_the_users_timeout(tmp_path: Path) -> None:
 def test_hosts_that_are_off_are_tried_once_and_briefly(tmp_path: Path) -> None:
     code, calls, report = run(tmp_path, power_off(healthy(), "cp3", "w2"))
     assert (code, report["verdict"]) == (2, "attention")
-    assert [call for call in calls if call.startswith("cp3")] == ['cp3 node_info ConnectTimeout=3 ControlPath="none"']
+    assert [call for call in calls if call.startswith("cp3")] == ['cp3 node_info ConnectTimeout=3 ConnectTimeout=10 ControlPath="none"']
     assert 'w1 node_info ConnectTimeout=42 ControlPath="none"' in calls and any('"etcd_timeout": 1' in call for call in calls)
