@@ -56,7 +56,9 @@ def _upgrade(state: Mapping[str, Any]) -> list[str]:
         return _step(heading, ["Its plan and its checks follow when it starts."])
     told = state["upgrade"]
     cost = "are drained, and their components restart" if told["drains"] else "keep their pods, and their components restart"
-    return _step(heading, [*(line for line in told["lines"] if "and then to" in line or not line.startswith("Plan: upgrades")), f"{abridged(told['visited'], SHOWN)} {cost}."])
+    # The heading says the first line of the upgrade's plan, unless that has a path of several versions.
+    lines = [line for line in told["lines"] if "and then to" in line or not line.startswith("Plan: upgrades")]
+    return _step(heading, [*lines, f"{abridged(told['visited'], SHOWN)} {cost}."])
 
 
 def _reconfigure(settings: Settings) -> list[str]:
