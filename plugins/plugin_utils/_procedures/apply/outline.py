@@ -105,6 +105,8 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
     described = {"upgrade": _upgrade(state), "reconfigure": _reconfigure(settings), "rotate_encryption_key": ENCRYPT}
     site, between = list(_site(state, corrections)), [described[name] for name in rolling]
     last = _step("Correct what else differs on the hosts then.")
+    if begins_with_site and state["joining"] and rolling:
+        between[0] = [*between[0], f"  This step and the later ones also cover {abridged(state['joining'], SHOWN)}."]
     steps = [*(site or [_step("Update the pod network.")]), *between, last] if begins_with_site else [*between, *site, *([] if site else [last])]
     return Outline([*(["first_site"] if begins_with_site else []), *rolling, "plan_site", "site"], _numbered(state, steps))
 

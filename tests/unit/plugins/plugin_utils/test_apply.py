@@ -95,6 +95,11 @@ def test_a_flag_that_only_the_new_version_has_is_no_refusal():
     assert work(existing(OLD), gate) == ROLLING
 
 
+def test_the_plan_says_that_a_worker_which_joins_first_is_visited_too():
+    lines = outline.outline(first(existing(OLD, new=("w3",)))["apply"], ["w1  configure containerd"], outline.Settings()).lines
+    assert sum("w3" in line for line in lines[next(number for number, line in enumerate(lines) if "Upgrade to" in line) :]) == 1
+
+
 def test_settings_that_differ_need_reconfigure():
     assert work(existing(), settings=outline.Settings(rows=["cluster_extra_sans  add a"], visited=["cp1"])) == ROLLING[1:]
 
