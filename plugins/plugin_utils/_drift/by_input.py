@@ -81,4 +81,5 @@ def rows(differences: Sequence[Difference], inputs: Mapping[str, Any], in_full: 
 
 def shortened(drift: Drift, inputs: Mapping[str, Any], in_full: bool) -> list[str]:
     """The rows of a comparison; by input if they are many."""
-    return drift.rows if in_full or len(drift.rows) <= FEW else drift.said(lambda differences: rows(differences, inputs, in_full=False))
+    every = drift.rows
+    return every if in_full or len(every) <= FEW else drift.said(lambda differences: rows(differences, inputs, in_full=False))

@@ -32,7 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_varia
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import Order, walking_order
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.course import Course, set_course
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import Host, is_place_of, leaving_hosts, may_serve, members_of, resolve_hosts, unused
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import effective_inputs, effective_tags
@@ -103,6 +103,10 @@ class Situation:
     def lease(self) -> ProcedureLease | None:
         """The Lease of the procedures, where one is at work or was cut short."""
         return self.request.cluster["lease"] if self.request.cluster else None
+
+    def seen_by(self, procedure: Procedure) -> Situation:
+        """The same hosts and inputs, for the checks of another procedure."""
+        return replace(self, request=replace(self.request, procedure=procedure))
 
     def said(self, word: str) -> bool:
         """Whether a word was switched on."""

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import IDENTITY
@@ -14,7 +13,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_dema
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.change_checks import check_endpoint_stays
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.states.findings import left_by
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.procedure import CHANGE_ENDPOINT
@@ -23,24 +21,20 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 
 
-def seen_by(procedure: Procedure, situation: Situation) -> Situation:
-    return replace(situation, request=replace(situation.request, procedure=procedure))
-
-
 def changes_endpoint(situation: Situation) -> bool:
     return left_by(situation) == CHANGE_ENDPOINT.name or any(check_endpoint_stays(situation))
 
 
 def upgrades(situation: Situation) -> bool:
     differs = situation.inputs.kubernetes_version != situation.configured_version
-    return differs or left_by(situation) == UPGRADE.name or bool(UPGRADE.todo(seen_by(UPGRADE, situation)))
+    return differs or left_by(situation) == UPGRADE.name or bool(UPGRADE.todo(situation.seen_by(UPGRADE)))
 
 
 def encrypts(situation: Situation) -> bool:
     """Whether objects have to be rewritten. `rotate_encryption_key` replaces a generated key each time, so it must not run without a reason."""
     if left_by(situation) == ROTATE_ENCRYPTION_KEY.name:
         return True
-    described = encryption.described(seen_by(RECONFIGURE, situation))
+    described = encryption.described(situation.seen_by(RECONFIGURE))
     if not described or not all(host.in_run for host in (*situation.control_planes, *situation.etcd_members)):
         return False
     there = list(encryption.there(situation).values()) or [{}]

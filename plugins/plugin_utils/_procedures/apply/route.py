@@ -31,7 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 BEFORE_UPGRADE = replace(
     APPLY,
     aspects=APPLY.aspects | {"new version"},
-    checks=(lambda situation: check_upgrade_path(needs.seen_by(UPGRADE, situation)),),
+    checks=(lambda situation: check_upgrade_path(situation.seen_by(UPGRADE)),),
 )
 # For one whose hosts `site` would misjudge: they have the old endpoint's daemons, or are in the middle of a visit.
 BEFORE_CHANGE = replace(BEFORE_UPGRADE, aspects=BEFORE_UPGRADE.aspects - {"machines"} | {"new endpoint"})
@@ -92,7 +92,7 @@ def _check_later_steps(situation: Situation, needed: Mapping[str, bool], interru
         write = f"write the cluster's version, {situation.configured_version}, until `ansible-playbook {APPLY.playbook}` has finished that"
         yield Problem(f"{PREFIX}kubernetes_version", f"needs an upgrade, but {interrupted} did not finish", write)
     if needed["rotate_encryption_key"]:
-        yield from check_retired_key(needs.seen_by(ROTATE_ENCRYPTION_KEY, situation))
+        yield from check_retired_key(situation.seen_by(ROTATE_ENCRYPTION_KEY))
 
 
 def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:

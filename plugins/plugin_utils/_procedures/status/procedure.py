@@ -24,7 +24,7 @@ def _prepare(request: Request, _files: ControllerFiles) -> Request:
 def _planned(situation: Situation) -> dict[str, Any]:
     """What other procedures refuse is a part of the report. The plan's warnings would repeat it, and fill the screen."""
     # Without `diagnosing`, which passes over another virtual IP.
-    strict = replace(situation, request=replace(situation.request, procedure=replace(STATUS, aspects=frozenset())))
+    strict = situation.seen_by(replace(STATUS, aspects=frozenset()))
     problems = [*check_clusters(situation), *check_changes(strict)]
     refusals = [one for one in problems if not one.subject.startswith("cluster_endpoint_")]
     status = {"new_endpoint": refusals != problems, "refusals": [one._asdict() for one in refusals]}

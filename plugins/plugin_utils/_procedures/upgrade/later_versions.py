@@ -39,7 +39,7 @@ CHECKS: tuple[Check, ...] = (
 
 def _with_next(situation: Situation, following: Upgrade) -> Situation:
     procedure = replace(situation.request.procedure, next_upgrade=lambda _situation: following)
-    return replace(situation, request=replace(situation.request, procedure=procedure))
+    return situation.seen_by(procedure)
 
 
 def check(situation: Situation) -> Iterator[Problem]:
