@@ -105,6 +105,7 @@ bench: setup-upgrade ## Run the benchmarks
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60
 	.venv/bin/python bench/apply
+	.venv/bin/python bench/undelete
 	.venv/bin/python bench/repair
 	.venv/bin/python bench/rollback
 	.venv/bin/python bench/node_loss

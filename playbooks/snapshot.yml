@@ -17,11 +17,12 @@
       delegate_to: "{{ source }}"
       run_once: true
       block:
-        - name: Take an etcd snapshot and test a restore
+        - name: Take an etcd snapshot and prove it
           quorum.kubeadm.etcd_snapshot:
             name: archive
             keep: 1
             trial: true
+            prove: true
           register: snapshot
 
         - name: Write the archive on the controller

@@ -24,6 +24,43 @@ options:
         type: str
         choices: [kept, passed, restored]
         required: true
+  rehearsal:
+    description: Let the etcd and API server of the next version read a fresh snapshot in a sandbox. The node must have the new kubeadm and images.
+    type: dict
+    suboptions:
+      version:
+        description: The next version of Kubernetes.
+        type: str
+        required: true
+      trial:
+        description: Whether only the API server gets that version, in emulation of its present one.
+        type: bool
+        default: false
+      own_etcd:
+        description: Whether kubeadm chooses the tag of etcd's image.
+        type: bool
+        default: false
+      cluster_configuration: &document
+        description: The fields of kubeadm's document.
+        type: dict
+        default: {}
+      init_configuration: *document
+      kubelet_configuration: *document
+      kube_proxy_configuration: *document
+      patches:
+        description: The node's kubeadm patches.
+        type: list
+        elements: dict
+        default: []
+        suboptions:
+          path:
+            description: The file.
+            type: str
+            required: true
+          content:
+            description: Its text.
+            type: str
+            required: true
   trial_pod:
     description: Test whether a node starts pods.
     type: dict
@@ -58,16 +95,16 @@ EXAMPLES = r"""
 # See playbooks/tasks/site/restart_containerd.yml.
 """
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import run_step
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.steps import trial_pod
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.steps import containerd_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.steps import rehearsal
 
 
 def main() -> None:
     """Entry point."""
-    run_step(AnsibleModule, containerd_trial=containerd_trial.STEP, trial_pod=trial_pod.STEP)
+    run_step(SilentModule, containerd_trial=containerd_trial.STEP, rehearsal=rehearsal.STEP, trial_pod=trial_pod.STEP)
 
 
 if __name__ == "__main__":

@@ -47,6 +47,13 @@ options:
     description: Whether to test the snapshot by restoring it into a temporary directory next to it, with C(etcdutl) from etcd's image.
     type: bool
     default: false
+  prove:
+    description:
+      - Whether a throwaway etcd and API server read every object of the snapshot. The outcome is returned as RV(proof), and recorded on the host.
+      - If that succeeds, it takes the place of O(trial).
+    type: bool
+    default: false
+    version_added: 0.25.0
   timeout:
     description: Read timeout in seconds while etcd sends the snapshot.
     type: int
@@ -99,6 +106,11 @@ key_count:
   returned: success
   type: int
   sample: 1893
+proof:
+  description: Its C(outcome) is V(proven), V(failed), or V(skipped) if the host could not open the snapshot. C(detail) says what was read, or why not.
+  version_added: 0.25.0
+  returned: with O(prove=true), except in check mode
+  type: dict
 removed:
   description: Older snapshots that were removed.
   returned: success
@@ -113,8 +125,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import upgrade_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import proofs, upgrade_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.etcd_snapshot import SnapshotError, fetch, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.sandbox.proof import prove
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_retention import replaced, require_usable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external
@@ -152,6 +165,7 @@ def main() -> None:
             "keep": {"type": "int", "default": 2},
             "keep_versions": {"type": "int", "default": 0},
             "trial": {"type": "bool", "default": False},
+            "prove": {"type": "bool", "default": False},
             "timeout": {"type": "int", "default": 60},
         },
         supports_check_mode=True,
@@ -175,7 +189,10 @@ def main() -> None:
             else:
                 written = patiently(lambda: fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1))
             require_usable(path)
-            status = tried(path, run) if trial else None
+            proof = prove(path) if params["prove"] else None
+            if proof:
+                proofs.record(proof, path, ROOT)
+            status = etcdutl.Status(revision(path), proof["keys"]) if proof and proof["outcome"] == "proven" else tried(path, run) if trial else None
             last = status.revision if status else revision(path) if elsewhere else None
             outdated = upgrade_snapshots.outdated(path, params["keep_versions"], ROOT) if params["keep_versions"] > 0 else []
             old = replaced(path, f"{params['name']}-", params["keep"], outdated)
@@ -195,6 +212,7 @@ def main() -> None:
         key_count=status.keys if status else None,
         keys=status.keys if status else None,
         removed=[str(snapshot) for snapshot in old],
+        **({"proof": proof} if proof else {}),
     )
 
 

@@ -23,6 +23,8 @@ description:
   - It waits up to two minutes for the CSI volumes of the evicted pods to be detached, and warns of those that are not.
   - It also fails before any change if a dry run finds a pod that cannot be evicted or replaced. The last ready pod of a webhook
     that has to admit its own pods stays until another one is ready.
+  - Before that, up to three of the nodes to which each running pod may go pull its images, with its pull secrets. If one cannot, the module fails, unless
+    O(ignore_missing_images) is set.
   - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
     annotation is an administrator's, and is kept.
   - Afterwards it waits until the evicted workloads have as many ready pods as before, on any node, and until the node's DaemonSet pods that were
@@ -76,6 +78,11 @@ options:
     version_added: 0.16.0
   fail_jobs:
     description: Whether a pod is evicted after O(job_timeout) even if its Job then fails for good.
+    type: bool
+    default: false
+    version_added: 0.25.0
+  ignore_missing_images:
+    description: Whether pods are evicted without first pulling their images on other nodes.
     type: bool
     default: false
     version_added: 0.25.0
@@ -167,7 +174,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.balancers import exclude
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.images import Images
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 
 
@@ -183,6 +192,7 @@ def main() -> None:
             "wave": {"type": "list", "elements": "str", "default": []},
             "job_timeout": {"type": "float", "default": 60},
             "fail_jobs": {"type": "bool", "default": False},
+            "ignore_missing_images": {"type": "bool", "default": False},
             "announce": {"type": "bool", "default": False},
             "replace_first": {"type": "bool", "default": False},
             "fall_back": {"type": "bool", "default": False},
@@ -201,6 +211,11 @@ def main() -> None:
         drain = PacedDrain(given["node"], given["run"], kubectl, transport, Settings(*(given[name] for name in Settings._fields)), guard=guard)
         if given["state"] == "drained" and given["announce"] and (late := drain.unannounced()):
             module.exit_json(changed=False, unannounced=late, interrupted=[*given["interrupted"], *late])
+        if given["state"] == "drained" and not (given["ignore_missing_images"] or module.check_mode):
+            images = Images(given["node"], given["wave"], transport, Reader(Api(transport)))
+            images.pull(Deadline(given["timeout"]))
+            kubectl.deadline.renew()
+            drain.warnings.update({warning: warning for warning in images.warnings})
         if given["state"] == "left":
             result = drain.leave(module.check_mode, given["booted"], given["keep_mark"])
         elif given["state"] == "moved":

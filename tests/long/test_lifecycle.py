@@ -37,7 +37,7 @@ def test_site_builds_a_cluster(cluster):
 
 
 def take_snapshot(cluster, vault, directory):
-    cluster.run("snapshot", vault, cluster_snapshot_directory=directory)
+    cluster.run("snapshot", vault, cluster_snapshot_directory=directory).says(r"^  proven +\d+ objects")
     (archive,) = directory.glob("*.tar")
     return archive
 
@@ -50,6 +50,16 @@ def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
     database = next(content for name, content in files.items() if name.startswith("etcd/"))
     with pytest.raises(gzip.BadGzipFile):
         gzip.decompress(database)
+
+
+@needs(BUILT, SMALL)
+def test_undelete_brings_back_a_secret(cluster):
+    client.kubectl("create", "secret", "generic", "deleted", "--from-literal=word=kept")
+    CP1.run("systemctl", "start", "quorum-etcd-snapshots", seconds=600)
+    client.kubectl("delete", "secret", "deleted")
+    cluster.run("undelete", undelete="secret/deleted")
+    assert client.get("secret/deleted")["data"] == {"word": "a2VwdA=="}
+    client.kubectl("delete", "secret", "deleted")
 
 
 @needs(BUILT, SMALL)

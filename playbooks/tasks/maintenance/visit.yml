@@ -11,6 +11,7 @@
     node_maintenance_absent: "{{ plan.left_behind.nodes }}"
     node_maintenance_drain: "{{ plan.drains and not visit_keeps_pods | default(false) }}"
     node_maintenance_evict_unmanaged: "{{ plan.words.evict_unmanaged_pods | default(false, true) | bool }}"
+    node_maintenance_ignore_missing_images: "{{ plan.words.ignore_missing_images | default(false, true) | bool }}"
     node_maintenance_fail_jobs: "{{ plan.words.fail_jobs | default(false, true) | bool }}"
     node_maintenance_ignore_admission: "{{ plan.words.ignore_admission | default(false, true) | bool }}"
     node_maintenance_drain_timeout: "{{ plan.inputs.drain_timeout }}"

@@ -3,6 +3,9 @@
   ansible.builtin.import_tasks: images.yml
   when: node.control_plane
 
+- name: Rehearse the trial
+  ansible.builtin.import_tasks: ../upgrade/rehearsal.yml
+
 # Emulation is no protection against a defect of the new version.
 - name: Take an etcd snapshot
   quorum.kubeadm.etcd_snapshot:

@@ -4,6 +4,9 @@
   vars:
     entry_point: prepare
 
+- name: Rehearse the upgrade
+  ansible.builtin.import_tasks: rehearsal.yml
+
 - name: Download the new containerd
   ansible.builtin.include_tasks: ../nodes/containerd.yml
   vars:

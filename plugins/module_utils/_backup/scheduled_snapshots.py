@@ -10,6 +10,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import Proofs, read_proofs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
@@ -26,6 +27,7 @@ class _OfSchedules(TypedDict, total=False):
     """When the one after the last is to be taken. Only a host with the timer has this key."""
     room_for_days: int
     """How far back they can reach, if the disk has no room for a week."""
+    proofs: Proofs
     archived: str
     """When the last archive was taken that `snapshot` has written on a controller."""
 
@@ -52,6 +54,8 @@ def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
     found = ScheduledSnapshots(scheduled=False, last=last, failed=False)
     if archived := (step_records.load(root / ARCHIVED) or {}).get("taken"):
         found["archived"] = str(archived)
+    if proofs := read_proofs(root):
+        found["proofs"] = proofs
     if not (root / "etc/systemd/system" / TIMER).exists():
         return found
     shown = unit_properties(runner(["systemctl", "show", "--property=Id,ActiveState,Result", TIMER, SERVICE]).stdout)

@@ -9,7 +9,7 @@ import contextlib
 import os
 import signal
 import subprocess
-from typing import Callable, Iterator, Mapping, NamedTuple, Optional, Protocol, Sequence
+from typing import IO, Callable, Iterator, Mapping, NamedTuple, Optional, Protocol, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
@@ -81,15 +81,16 @@ def run(
 
 
 @contextlib.contextmanager
-def running(argv: Sequence[str], extra_environment: Mapping[str, str], seconds: float) -> Iterator[Callable[[], bool]]:
-    """Run a command meanwhile, without its output, and yield whether it still runs.
+def running(argv: Sequence[str], extra_environment: Mapping[str, str], seconds: float, log: IO[bytes] | None = None) -> Iterator[Callable[[], bool]]:
+    """Run a command meanwhile, with its errors in `log`, and yield whether it still runs.
 
-    It ends after so many seconds even if this process is killed, and it is the first that the kernel kills for lack of memory.
+    It ends after so many seconds, or when this process is killed. It is the first that the kernel kills for lack of memory.
     """
-    bounded = ["timeout", "--signal=KILL", f"{seconds:g}", "choom", "-n", "1000", "--", *argv]
+    tied = ("setpriv", "--pdeathsig=KILL")
+    bounded = [*tied, "timeout", "--signal=KILL", f"{seconds:g}", *tied, "choom", "-n", "1000", "--", *argv]
     nowhere, variables = subprocess.DEVNULL, {**environment(), **extra_environment}
     # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
-    with subprocess.Popen(bounded, stdin=nowhere, stdout=nowhere, stderr=nowhere, env=variables, cwd="/", start_new_session=True) as process:
+    with subprocess.Popen(bounded, stdin=nowhere, stdout=nowhere, stderr=log or nowhere, env=variables, cwd="/", start_new_session=True) as process:
         try:
             yield lambda: process.poll() is None
         finally:

@@ -76,13 +76,13 @@ def etcdutl(image: str, runner: Runner, root: Path = Path("/"), patience: float 
             alone.enter_context(exclusively(root, patience, LOCK))
         except BusyError as error:
             raise EtcdutlError(f"an earlier run is still processing a snapshot here after {patience:g} seconds: {', '.join(error.processes)}") from None
-        with _mounted(image, runner, root) as program:
-            yield program
+        with mount_point(root / MOUNT, runner) as mount:
+            yield _mount(image, runner, mount, root)
 
 
 @contextlib.contextmanager
-def _mounted(image: str, runner: Runner, root: Path) -> Iterator[str]:
-    mount = root / MOUNT
+def mount_point(mount: Path, runner: Runner) -> Iterator[Path]:
+    """Yield an empty directory for `ctr images mount`, and unmount it afterwards."""
 
     def unmount() -> None:
         runner([*CTR, "unmount", "--rm", str(mount)])
@@ -94,7 +94,7 @@ def _mounted(image: str, runner: Runner, root: Path) -> Iterator[str]:
         unmount()
     mount.mkdir(mode=0o700, parents=True)
     try:
-        yield _mount(image, runner, mount, root)
+        yield mount
     finally:
         unmount()
 

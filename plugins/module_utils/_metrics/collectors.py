@@ -15,6 +15,7 @@ from typing import Any, Callable, Iterable, Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import read_proofs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads import status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
@@ -164,6 +165,11 @@ def snapshots(root: Path, runner: Runner = _run) -> Iterator[Sample]:
     if timer.exists():
         local = scheduled_snapshots.read_scheduled(runner, root)
         yield from _snapshot_samples("local", local["last"], local.get("due"), local["failed"])
+    proofs = read_proofs(root)
+    if "proven" in proofs:
+        yield Sample("snapshot_proven_timestamp_seconds", _seconds(proofs["proven"]))
+    if proofs:
+        yield Sample("snapshot_failed", "failed" in proofs, {"kind": "proof"})
     uploads = status.read_uploads(runner, root)
     if uploads["installed"]:
         yield from _snapshot_samples("uploaded", uploads["last"], uploads["due"], bool(uploads["problem"]))

@@ -24,6 +24,7 @@ METRICS = {
     "renewal_failed": "Whether this host's renewal timer does not run, or its last attempt failed.",
     "snapshot_last_success_timestamp_seconds": "When the last scheduled snapshot was taken.",
     "snapshot_due_timestamp_seconds": "When the snapshot after that one is due.",
+    "snapshot_proven_timestamp_seconds": "When the last snapshot was taken of which this host has read every object.",
     "snapshot_failed": "Whether this host's last attempt failed.",
     "procedure_failed": "Whether the procedure that has the Lease has failed.",
     "procedure_last_step_timestamp_seconds": "When that procedure last recorded a step.",

@@ -88,7 +88,7 @@ STORED = {
         Stored("run/quorum.kubeadm.repair run/quorum.kubeadm.repaired", "lock and pending restarts of a repair"),
         Stored("run/quorum-kubeadm run/quorum-renewal", "the proxy's state, the mark that keeps an API server out of HAProxy"),
         Stored(f"{STORE}/metrics/etcd_snapshots.prom var/lib/systemd/timers/stamp-quorum-*", "when the timers last ran"),
-        Stored(f"{STORE}/archived.json", "when `snapshot` last wrote an archive"),
+        Stored(f"{STORE}/archived.json {STORE}/proofs.json", "when `snapshot` last wrote an archive, and a backup was last proven"),
         Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
         Stored(" ".join((*FORWARDER_SETTINGS, "run/quorum-forwarder")), "the configuration, packet rules and state of the forwarded ports"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
@@ -130,6 +130,7 @@ STORED = {
     "boot": (
         Stored("run/quorum.kubeadm.bytecode", "[compiled modules](../design/bytecode-cache.md)", "a few MB a version"),
         Stored("run/quorum.kubeadm*.lock run/quorum.kubeadm.listener.* run/quorum.kubeadm.etcdutl run/quorum.kubeadm.rules", "locks and work files"),
+        Stored("run/quorum.kubeadm.sandbox run/quorum.kubeadm.kube-apiserver", "mount points of a sandbox, which hold no data"),
         Stored("run/quorum-api-health.asked", "until when the health reporter expects its next check"),
         Stored("run/quorum-drill", "records of the drill", "the drills since the boot"),
         Stored("run/helm-*", "Helm's values and logins, while it runs", "one for each killed run", secret=True),

@@ -9,21 +9,20 @@ The real one adds itself to the Service `kubernetes` as soon as it is ready, and
 from __future__ import annotations
 
 import contextlib
-import re
 import socket
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Callable
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import running
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, present, unverified
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory import kibibytes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import loopback
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.manifest_commands import arguments_on_host, environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ApiServer, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.client import Credential, Reply, Request, ask
@@ -36,52 +35,22 @@ STARTING = 120.0
 FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
 # The cluster has its default roles, and checking them takes another second.
 READYZ = "/readyz?exclude=poststarthook/rbac/bootstrap-roles"
-CONTAINER = ("spec", "containers", yaml_reader.ITEM)
 BUILT_IN_APIS = Request(f"{APIS}?labelSelector=kube-aggregator.kubernetes.io/automanaged%3Donstart")
 CLIENT_CAS = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 
 
-def _by_name(manifest: str, path: tuple[str, ...], *field: str) -> dict[str, str]:
-    """Return a field of each item of a list, by the item's name."""
-    scalars, found = yaml_reader.scalars(manifest), {}
-    for item in (entry.node for entry in yaml_reader.entries(manifest) if entry.path == (*path, yaml_reader.ITEM)):
-        fields = {entry.path[len(path) + 1 :]: entry.value for entry in scalars if item.start <= entry.node.start < item.end}
-        if field in fields:
-            found[fields.get(("name",), "")] = fields[field]
-    return found
-
-
-def _on_the_host(word: str, volumes: Mapping[str, str]) -> str:
-    """Return a flag with the host's path in place of the container's. `volumes` has the former by the latter."""
-    name, equals, value = word.partition("=")
-    mounted = max((path for path in volumes if Path(value).is_relative_to(path)), key=len, default="")
-    return f"{name}{equals}{Path(volumes[mounted]) / Path(value).relative_to(mounted)}" if mounted else word
-
-
 def arguments(manifest: str, server: ApiServer) -> list[str]:
     """Return the flags of a manifest for a process that listens at another place. Of a repeated flag, the last counts."""
-    words = [entry.value for name in ("command", "args") for entry in yaml_reader.scalars(manifest) if entry.path == (*CONTAINER, name, yaml_reader.ITEM)]
-    on_host, mounted = _by_name(manifest, ("spec", "volumes"), "hostPath", "path"), _by_name(manifest, (*CONTAINER, "volumeMounts"), "mountPath")
-    volumes = {path: on_host[name] for name, path in mounted.items() if name in on_host}
+    words = arguments_on_host(manifest)
     # Two processes must not rotate one file.
     audit = ["--audit-log-path=-"] if any(word.startswith("--audit-log-path=") for word in words) else []
-    return [*(_on_the_host(word, volumes) for word in words[1:]), *FLAGS, *audit, f"--bind-address={server.address}", f"--secure-port={server.port}"]
-
-
-def environment(manifest: str) -> dict[str, str]:
-    """Return the variables of a manifest, such as an HTTP proxy."""
-    return _by_name(manifest, (*CONTAINER, "env"), "value")
+    return [*words, *FLAGS, *audit, f"--bind-address={server.address}", f"--secure-port={server.port}"]
 
 
 def garbage_collection(needed: int, available: int) -> dict[str, str]:
     """Return Go's variables for so many KiB. Collecting garbage is a third of the start, and can wait if the node has memory to spare."""
     limit = max(needed, 256 << 10)
     return {"GOGC": "off", "GOMEMLIMIT": f"{limit}KiB"} if available >= 2 * limit else {}
-
-
-def _kibibytes(path: Path, name: str) -> int:
-    found = re.search(rf"^{name}:\s+(\d+) kB", text_if_readable(path), re.MULTILINE)
-    return int(found[1]) if found else 0
 
 
 def _free_place(own: ApiServer) -> ApiServer:
@@ -151,7 +120,7 @@ def check(manifest: str, root: Path) -> str:
     if not (own and processes):
         return "no API server runs on the node"
     process = root / f"proc/{processes[0].pid}"
-    needed, available = _kibibytes(process / "status", "RssAnon"), _kibibytes(root / "proc/meminfo", "MemAvailable")
+    needed, available = kibibytes(process / "status", "RssAnon"), kibibytes(root / "proc/meminfo", "MemAvailable")
     if available < needed:
         return "the node lacks the memory"
     server, administrator = _free_place(own), baseline["credentials"][ADMINISTRATOR]

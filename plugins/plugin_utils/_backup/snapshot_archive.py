@@ -192,6 +192,10 @@ class Archive(_Stored):
         for _part in self._checked_parts():
             pass
 
+    def database(self) -> Iterator[bytes]:
+        """Return etcd's snapshot in pieces; raise RefusedValue, at the latest after the last one, unless it is what was archived."""
+        return (piece for part in self._checked_parts() for piece in decompressed(part))
+
     def extract(self, path: Path, check_mode: bool = False) -> bool:
         """Write etcd's snapshot to a file, mode 0600, that is there only when it is whole; return whether it had to be."""
         if path.exists():
@@ -203,7 +207,7 @@ class Archive(_Stored):
             self.verify()
         else:
             with atomic.writing(path, temporary=atomic.PARTIAL) as file:
-                file.writelines(piece for part in self._checked_parts() for piece in decompressed(part))
+                file.writelines(self.database())
         return True
 
 

@@ -302,6 +302,9 @@ class Plan(TypedDict):
     encryption: PlannedEncryption
     encrypts_archive: NotRequired[bool]
     records_archive: NotRequired[bool]
+    rehearses: NotRequired[str]
+    """The control plane that rehearses an upgrade."""
+    undelete: NotRequired[dict[str, Any]]
     protections: list[Protection]
     warnings: list[str]
     summary: list[str]

@@ -170,7 +170,8 @@ class Procedure:
 WALKS: frozenset[Aspect] = frozenset({"description", "reached", "one cluster", "registered", "serving", "existing", "unchanged", "alone", "walking"})
 TAKEOVER = "procedure_takeover"
 DESPITE_BUDGETS = "upgrade_despite_budgets"
-DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN, FAIL_JOBS = "evict_unmanaged_pods", "skip_drain", "fail_jobs"
+EVICT_UNMANAGED, SKIP_DRAIN, FAIL_JOBS = "evict_unmanaged_pods", "skip_drain", "fail_jobs"
+DRAIN_WORDS = (EVICT_UNMANAGED, SKIP_DRAIN, FAIL_JOBS, "ignore_missing_images")
 STOP_WORDS = STOP_AFTER, STOP_BEFORE = "stop_after", "stop_before"
 DISCARD_SETTINGS = "discard_settings"
 IGNORE_ADMISSION = "ignore_admission"

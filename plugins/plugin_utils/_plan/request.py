@@ -35,6 +35,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repositor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import UpgradeFacts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_trial import ComponentTrial
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import Restoration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import Run, Verdict, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import REMOVE, Procedure
@@ -203,6 +204,8 @@ class Request:
     """Whether the run was given a vault password."""
     restoration: Restoration | None = None
     """With procedure `restore`, until the first control plane runs with the snapshot; `cluster` is then the one that the snapshot was taken of."""
+    archive: str | Problem = ""
+    """With procedure `undelete`, where the controller has the archive that the user has named, or why it has none."""
     etcd_hosts: Sequence[str] = ()
     """The group etcd, if the topology is `dedicated`."""
     all_groups: Mapping[str, Sequence[str]] = field(default_factory=dict)

@@ -38,6 +38,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapsho
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.procedure import STATUS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.procedure import SUPPORT_ARCHIVE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.suspend_node.procedure import SUSPEND_NODE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.undelete.procedure import UNDELETE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.user_kubeconfig.procedure import USER_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
@@ -69,6 +70,7 @@ PROCEDURES = {
         STATUS,
         SUSPEND_NODE,
         RESUME_NODE,
+        UNDELETE,
         USER_KUBECONFIG,
         APPLY,
     )

@@ -236,7 +236,7 @@ groups:
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: A scheduled snapshot or its upload has failed.
+          summary: A scheduled snapshot, its proof or its upload has failed.
           description: The last {{ $labels.kind }} snapshot has failed on {{ $labels.node }}.
           runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumsnapshotfailed
 

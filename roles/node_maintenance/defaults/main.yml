@@ -8,6 +8,7 @@ node_maintenance_absent: []
 node_maintenance_drain: true
 node_maintenance_evict_unmanaged: false
 node_maintenance_fail_jobs: false
+node_maintenance_ignore_missing_images: false
 node_maintenance_ignore_admission: false
 node_maintenance_replace_first: false
 node_maintenance_fall_back: false

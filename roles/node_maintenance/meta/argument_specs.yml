@@ -34,6 +34,10 @@ argument_specs:
         description: Whether pods without a controller are evicted too. Nothing recreates them.
         type: bool
         default: false
+      node_maintenance_ignore_missing_images:
+        type: bool
+        default: false
+        description: Whether pods are evicted without first pulling their images on other nodes.
       node_maintenance_fail_jobs:
         description: Whether a pod is evicted although its Job then fails for good.
         type: bool

@@ -42,6 +42,7 @@
         timeout: "{{ node_maintenance_drain_timeout }}"
         evict_unmanaged: "{{ node_maintenance_evict_unmanaged }}"
         fail_jobs: "{{ node_maintenance_fail_jobs }}"
+        ignore_missing_images: "{{ node_maintenance_ignore_missing_images }}"
         ignore_admission: "{{ node_maintenance_ignore_admission }}"
         wave: "{{ node_maintenance_wave }}"
         job_timeout: "{{ node_maintenance_job_timeout }}"

@@ -1,78 +1,77 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An ordinary application without a budget, and a client of it outside the cluster."""
+"""A namespace to delete and to undelete."""
 
 from __future__ import annotations
 
-import contextlib
-import http.client
-import itertools
-import threading
-import time
-from concurrent.futures import ThreadPoolExecutor
+import base64
+import json
+import urllib.request
 
-from . import client, in_use
-from .commands import report
-from .machines import CP1
+from . import client
+from .commands import FILES
+from .machines import CP1, W1
 from .waiting import wait_for
 
-PORT = 30080
-URL = f"http://{CP1.address}:{PORT}/hostname"
-INTERVAL, TIMEOUT = 0.1, 2
+IN_SHOP = "--namespace=shop"
+PASSWORD, STOCK = "planted-in-the-shop-91c2", "17 umbrellas\n"
+MANIFESTS = (FILES / "shop.yaml").read_text().replace("@NODE@", W1.name)
 
 
-def request():
-    """When the answer came, or None. The connection is new, and nothing is repeated."""
-    with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(http.client.HTTPConnection(CP1.address, PORT, TIMEOUT)) as connection:
-        connection.request("GET", "/hostname")
-        if connection.getresponse().read().startswith(b"shop-"):
-            return time.time()
-    return None
+def apply(text):
+    client.kubectl("apply", "--server-side", "--field-manager=gitops", "--filename=-", stdin=text)
 
 
-def nodes():
-    return sorted(pod["spec"].get("nodeName", "") for pod in client.get("pods", "--selector=app=shop")["items"])
+def create():
+    """The basket owns a ConfigMap, as an operator's custom resource would."""
+    if "shop" in client.names("namespaces"):
+        return
+    W1.write("/var/lib/shop/rows", STOCK)
+    apply(MANIFESTS)
+    client.kubectl("wait", "--for=condition=Established", "crd/baskets.shop.example.org")
+    apply(json.dumps({"apiVersion": "shop.example.org/v1", "kind": "Basket", "metadata": {"name": "first", "namespace": "shop"}, "spec": {"items": 3}}))
+    owner = {"apiVersion": "shop.example.org/v1", "kind": "Basket", "name": "first", "uid": uid("basket/first"), "controller": True}
+    apply(json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "receipt", "namespace": "shop", "ownerReferences": [owner]}}))
+    client.kubectl("wait", "--for=condition=Complete", "job/migrate", IN_SHOP, "--timeout=120s", "--request-timeout=0")
+    assert_works()
 
 
-def unanswered():
-    """What an outage leaves in conntrack for two minutes. A connection that reuses such a source port goes to the old pod's address, or nowhere."""
-    return [line for line in CP1.run("cat", "/proc/net/nf_conntrack").splitlines() if f" dport={PORT} [UNREPLIED]" in line]
+def delete():
+    client.kubectl("delete", "namespace", "shop", "--timeout=180s", "--request-timeout=0", seconds=200)
 
 
-@contextlib.contextmanager
-def deployed(replicas=2):
-    """With all pods on w1."""
-    wait_for("the end of an earlier shop", lambda: not nodes(), seconds=90)
-    with in_use.applied(in_use.case("shop.yaml").replace("replicas: 2", f"replicas: {replicas}")):
-        client.kubectl("rollout", "status", "deployment/shop", "--timeout=100s", "--request-timeout=0")
-        assert nodes() == ["w1"] * replicas
-        wait_for("the shop's Service", request, seconds=30)
-        wait_for("the connections of an earlier outage to expire", unanswered, accept=lambda left: not left, seconds=130, pause=2)
-        yield
+def uid(name):
+    return client.get(name, IN_SHOP)["metadata"]["uid"]
 
 
-class Customer:
-    """After the block it has the numbers of `requests` and of those that `failed`, and as `outage` the longest time without an answer."""
+def password():
+    return base64.b64decode(client.get("secret/db", IN_SHOP)["data"]["password"]).decode()
 
-    def __enter__(self):
-        self._sent, self._ended, self._threads = [], threading.Event(), ThreadPoolExecutor(max_workers=50)
-        self._sender = self._threads.submit(self._send)
-        return self
 
-    def _send(self):
-        while True:
-            self._sent.append((time.time(), self._threads.submit(request)))
-            if self._ended.wait(INTERVAL):
-                return
+def take_snapshot(machine=CP1):
+    """As the timer does; returns what it has logged."""
+    machine.run("systemctl", "start", "quorum-etcd-snapshots", seconds=600)
+    return machine.run("journalctl", "--unit=quorum-etcd-snapshots", "--output=cat", "--lines=12")
 
-    def __exit__(self, *_error):
-        self._ended.set()
-        self._sender.result()
-        self._threads.shutdown()
-        failed = [time.strftime("%T", time.localtime(sent)) for sent, answer in self._sent if not answer.result()]
-        moments = sorted([self._sent[0][0], self._sent[-1][0], *filter(None, (answer.result() for _, answer in self._sent))])
-        self.requests, self.failed = len(self._sent), len(failed)
-        self.outage = max((later - earlier for earlier, later in itertools.pairwise(moments)), default=0)
-        when = f", from {failed[0]} to {failed[-1]}" if failed else ""
-        report(f"shop: {self.failed} of {self.requests} requests failed{when}; at most {self.outage:.1f} s without an answer")
+
+def _answer():
+    try:
+        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{W1.address}:30099/data/rows", timeout=3).read().decode()
+    except OSError as error:
+        return str(error)
+
+
+def assert_works():
+    wait_for("the shop's answer", _answer, accept=lambda text: text == STOCK, seconds=120)
+    client.kubectl("rollout", "status", "deployment/web", IN_SHOP, "--timeout=120s", "--request-timeout=0")
+    assert password() == PASSWORD
+    assert client.kubectl("auth", "can-i", "get", "configmaps", IN_SHOP, "--as=system:serviceaccount:shop:clerk").strip() == "yes"
+    assert (client.names("cronjobs", IN_SHOP), client.get("basket/first", IN_SHOP)["spec"]) == (["report"], {"items": 3})
+    assert [owner["uid"] for owner in client.get("configmap/receipt", IN_SHOP)["metadata"]["ownerReferences"]] == [uid("basket/first")]
+
+
+def assert_nothing_is_left(machine=CP1):
+    """Of a sandbox."""
+    assert not machine.has_process("name=sandbox|[t]oken-auth-file=/proc")
+    assert "sandbox" not in machine.read("/proc/mounts")

@@ -20,7 +20,7 @@ ROLLING = "change_endpoint etcd_defragment reboot reconfigure renew_certificates
 # Those of them that `apply` runs.
 APPLIED = ("change_endpoint", "upgrade", "reconfigure", "rotate_encryption_key")
 SUSPENDING = "resume_node suspend_node"
-READING = {"adopt bundle monitoring snapshot status support_archive user_kubeconfig verify": allowed("changes no node and no setting of the cluster")}
+READING = {"adopt bundle monitoring snapshot status support_archive undelete user_kubeconfig verify": allowed("changes no node and no setting of the cluster")}
 REPLACING = {"reset restore": allowed("replaces the whole cluster")}
 REPAIRING = {"repair": allowed("recovery must be possible in every state")}
 ONE_AT_A_TIME = {

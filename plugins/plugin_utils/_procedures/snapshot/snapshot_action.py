@@ -26,6 +26,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_ret
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import snapshot_in
 
+PROOFS = "docs/operations/backup.md#proofs"
+
 
 class ActionModule(SecretAction):
     """Neither fetch nor slurp: they would hold the whole database in memory, and fetch leaves it on the controller as it is."""
@@ -73,6 +75,9 @@ class ActionModule(SecretAction):
             # Under its own name, it would later count among those that are kept.
             aside = path.rename(f"{path}.unusable")
             raise AnsibleActionFail(f"restore could not use the new archive, now {aside.name}, so no older one was removed: {error}") from error
+        proof = given["snapshot"]["proof"]
+        if proof["outcome"] == "failed":
+            raise AnsibleActionFail(f"{path} was written, but is not proven, so no older archive was removed: {proof['detail']}. See {PROOFS}")
         found = retention(new, given["keep"], decrypt)
         try:
             for old in found.surplus:
@@ -81,7 +86,9 @@ class ActionModule(SecretAction):
             raise AnsibleActionFail(f"{path} was written, but older archives cannot be removed: {error}") from error
         size, doubts = path.stat().st_size, list(found.doubts())
         kept = [f"  kept       {', '.join(one.name for one in found.closed)}: not opened by this password"] if found.closed else []
-        print_lines([*archive.written(path, description, size, found.surplus, doubts), *kept], constants.COLOR_WARN if doubts else constants.COLOR_OK)
+        is_proven = proof["outcome"] == "proven"
+        lines = [*archive.written(path, description, size, found.surplus, doubts), f"  {'proven' if is_proven else 'not proven':<10} {proof['detail']}", *kept]
+        print_lines(lines, constants.COLOR_OK if is_proven and not doubts else constants.COLOR_WARN)
         if found.closed and not found.confirmed:
             raise AnsibleActionFail(
                 f"this vault password opens none of the cluster's earlier archives, so none was removed. If it was mistyped, delete {path}, and run again "

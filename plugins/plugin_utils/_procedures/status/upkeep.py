@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS, OFF_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_APPLY, RUN_VERIFY, Row, counted, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _snapshots
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _proofs, _snapshots, last_proven
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence, _is_member
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _renewal, _uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts
@@ -57,13 +57,17 @@ def backup(evidence: Evidence, _facts: Facts) -> Row:
     near, away = (next((copy for copy in copies if copy[2] is wanted), None) for wanted in (False, True))
     row = Row("Backup", [f"{duration(near[0])} ago on {near[1]}" if near else "no snapshot on the hosts"])
     row.parts.append(f"off the control planes: {f'{duration(away[0])} ago, {away[1]}' if away else 'none'}")
-    row.figures = {"age_seconds": round(copies[0][0]) if copies else None, "off_site_age_seconds": round(away[0]) if away else None}
+    proven = last_proven(evidence)
+    row.parts.insert(1, f"last proven: {f'{duration(proven[0])} old' if proven else 'none yet'}")
+    ages = {"age_seconds": copies[0] if copies else None, "off_site_age_seconds": away, "proven_age_seconds": proven}
+    row.figures = {name: round(one[0]) if one else None for name, one in ages.items()}
     if not copies:
         row.add("warning", risk="if etcd's data is lost, the whole cluster is: no backup is known")
     else:
         everything = f"those of the last {duration(away[0])}" if away else "everything is lost: no backup has left them"
         row.risks.append(f"a restore loses the changes of the last {duration(copies[0][0])}; if all control planes are lost, {everything}")
     row.add_checks(_snapshots(evidence), "snapshots are missing or late" if near else "")
+    row.add_checks(_proofs(evidence), "backups are not proven")
     row.add_checks(_uploads(evidence), "uploads fail or are late" if away else "")
     for one in evidence.plan["protections"]:
         if one["name"] in (BACKUPS, OFF_SITE) and not one["is_on"] and not ONLY_A_RUN.search(one["text"]):

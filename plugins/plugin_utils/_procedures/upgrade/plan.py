@@ -5,16 +5,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint import foreign_proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.balancer import asks_reporters, what_to_change
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visits import all_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.installation import KEPT_PROGRAMS, has_existing_programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import Upgrade, control_plane_version
+
+SKIP_REHEARSAL = "skip_rehearsal"
 
 
 def next_step(situation: Situation) -> Upgrade | None:
@@ -46,6 +50,14 @@ def planned(situation: Situation) -> dict[str, Any]:
     hosts = [host for host in situation.with_kubelet if host.in_run and host.in_service]
     rewritten = [host for host, visit in situation.upgrade["nodes"].items() if visit["mode"] != "none"] if situation.upgrade else []
     return {"compared": [host.host for host in hosts if host.host in rewritten]}
+
+
+def rehearsal(situation: Situation, hosts: Collection[str]) -> dict[str, str]:
+    """The first of these control planes rehearses, unless an API server has the version already."""
+    following = situation.upgrade
+    if not following or following["there"] == following["version"] or situation.request.words.get(SKIP_REHEARSAL) in YES:
+        return {}
+    return next(({"rehearses": host} for host in all_hosts(situation.order) if host in hosts and situation.hosts[host].control_plane), {})
 
 
 def notes(situation: Situation) -> dict[str, str]:

@@ -9,14 +9,17 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import Proofs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import has_timer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ZONE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE, is_off
 
 TAKE_NOW = "run `systemctl start quorum-etcd-snapshots` there"
+# Seconds after which a timer should have proven another backup.
+STALE = 2 * 86400
 # The share of its quota that a database may take.
 NEARLY_FULL = 0.8
 
@@ -120,6 +123,28 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     detail = f"the last {last}" if is_proven else f"the last {last}; to take one now, {TAKE_NOW}"
     judged = _judge("etcd's snapshots are taken on schedule", problems, detail, unchecked="" if found else NO_HOST)
     yield judged._replace(warning=bool(judged.passed) and not is_proven)
+
+
+def proofs_of(evidence: Evidence) -> dict[str, Proofs]:
+    """By the control planes that have tried one."""
+    return {host: proofs for host, found in evidence.found.items() if (proofs := found["snapshots"].get("proofs"))}
+
+
+def last_proven(evidence: Evidence) -> tuple[float, str] | None:
+    """The age of the newest backup that was proven, and the host that did so."""
+    ages = ((evidence.now - datetime.fromisoformat(proofs["proven"]), host) for host, proofs in proofs_of(evidence).items() if "proven" in proofs)
+    return min(((max(age.total_seconds(), 0.0), host) for age, host in ages), default=None)
+
+
+def _proofs(evidence: Evidence) -> Iterator[Check]:
+    name, tried, last = "A backup is proven", proofs_of(evidence), last_proven(evidence)
+    detail = f"the last one that was proven is {duration(last[0])} old, on {last[1]}" if last else "none is proven"
+    if failed := [f"on {host} the last one is not: {proofs['failed']}" for host, proofs in tried.items() if "failed" in proofs]:
+        yield Check(name, False, f"{'; '.join(failed)}; {detail}; see docs/operations/backup.md#proofs")
+    elif (not last or last[0] > STALE) and (skipped := [f"{host} could not try: {one['skipped']}" for host, one in tried.items() if "skipped" in one]):
+        yield Check(name, True, f"{detail}; {'; '.join(skipped)}", warning=True)
+    elif last:
+        yield Check(name, True, detail)
 
 
 def _mebibytes(size: int) -> str:

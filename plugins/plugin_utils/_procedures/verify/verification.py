@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _proxies,
     _vip,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _room, _snapshots, _zones
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _proofs, _room, _snapshots, _zones
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _renewal, _uploads
@@ -101,6 +101,14 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             fails="a timer does not run, or a snapshot failed or is overdue",
             warns="a host has none yet",
             only_if="a host has the timer, or `cluster_snapshot_schedule` names a schedule",
+        ),
+    ],
+    _proofs: [
+        Line(
+            "A backup is proven",
+            fails="a control plane could not read every object of the last backup that it opened",
+            warns="none was proven for two days, because no control plane could open one",
+            only_if="`snapshot` has run, or a timer has taken its second snapshot",
         ),
     ],
     _uploads: [

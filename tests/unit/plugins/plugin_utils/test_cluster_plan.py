@@ -843,7 +843,7 @@ def test_who_can_go_on_without_a_node_that_is_lost(procedure: str, certificates:
 WITHOUT_STEPS = [row.name for row in PROCEDURES.values() if not (row.gives_steps or "new endpoint" in row.aspects)]
 
 
-@pytest.mark.parametrize("name", [name for name in WITHOUT_STEPS if name not in ("bundle", "suspend_node", "resume_node", "user_kubeconfig")])
+@pytest.mark.parametrize("name", [name for name in WITHOUT_STEPS if name not in ("bundle", "suspend_node", "resume_node", "undelete", "user_kubeconfig")])
 def test_a_procedure_without_steps_gives_none_and_prints_no_plan_of_site(name: str) -> None:
     """`bundle` makes no plan, and the other three need a host or a user."""
     inputs = {**PLAIN_NODES, "cluster_metrics_networks": ["nodes"]}

@@ -45,6 +45,7 @@ NEEDED = {
     "drill": "-e drill_confirm=yes",
     "suspend_node": "--limit w2",
     "resume_node": "--limit w2",
+    "undelete": "-e undelete=shop",
     "user_kubeconfig": "-e user_kubeconfig_name=alice",
 }
 
