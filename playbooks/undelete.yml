@@ -4,20 +4,24 @@
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: undelete
+    # Workers have no part in it. The lookup says what an inventory lacks.
+    everybody: &without_workers >-
+      {{ groups.control_planes + groups.etcd | default([]) if groups.control_planes | default([]) else lookup('quorum.kubeadm._cluster_hosts') }}
 
 - name: Undelete
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
+  hosts: *without_workers
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
+    serving: "{{ ansible_play_hosts | quorum.kubeadm._serving(hostvars) | first | default(plan.primary) }}"
   tasks:
     - name: Resolve the kinds
       quorum.kubeadm._undelete:
         identify:
           objects: "{{ plan.undelete.objects }}"
           namespace: "{{ plan.undelete.namespace }}"
-      delegate_to: "{{ plan.undelete.host }}"
+      delegate_to: "{{ serving }}"
       run_once: true
       register: __undelete_target
 
@@ -46,7 +50,7 @@
             search:
               wanted: "{{ __undelete_target.wanted }}"
               path: "{{ __undelete_snapshot.path }}"
-          delegate_to: "{{ __undelete_snapshot.host | default(plan.undelete.host) }}"
+          delegate_to: "{{ __undelete_snapshot.host | default(serving) }}"
           when: __undelete_snapshot | length > 0
           no_log: true
           # The next task says why, which no_log would hide.
@@ -55,4 +59,4 @@
 
         - name: Compare the backup with the cluster, and create what is missing
           quorum.kubeadm._undelete:
-          delegate_to: "{{ plan.undelete.host }}"
+          delegate_to: "{{ serving }}"

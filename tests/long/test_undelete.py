@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from harness import checks, client, shop, steps
+from harness import apply, checks, client, shop, steps
 from harness.commands import ROOT, export
 from harness.inventory import load
 from harness.machines import CP1, W1
@@ -16,6 +16,7 @@ from harness.shop import IN_SHOP
 from harness.steps import needs
 
 SMALL = (CP1, W1)
+MEASURE = "tests/long/files/measure.yml"
 pytestmark = needs(steps.INPUTS, SMALL)
 
 
@@ -35,7 +36,10 @@ def test_a_namespace_comes_back_with_its_data(cluster):
     cluster.run("undelete", "--check", undelete="shop").says("create +Secret clerk-token, db", "left out +Job migrate: it had finished")
     assert "shop" not in client.names("namespaces")
 
+    cluster.run(MEASURE, step="start", **apply.MEASURED)
     run = cluster.run("undelete", "-vvv", undelete="shop").says("bind +PersistentVolumeClaim data-stock-0: to its volume shop-stock")
+    measured = checks.totals(cluster.run(MEASURE, step="stop", **apply.MEASURED))
+    assert [(one.reads.failed, one.writes.failed, one.service.failed) for one in measured] == [(0, 0, 0)]
     shop.assert_works()
     assert shop.PASSWORD not in run.output
     assert client.names("jobs", IN_SHOP) == []

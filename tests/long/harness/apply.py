@@ -6,23 +6,23 @@
 from __future__ import annotations
 
 from . import checks, client, in_use, machines
-from .inventory import PREVIOUS, VERSION
-from .machines import CP1, NODES, W2, W3
+from .inventory import VERSION
+from .machines import CP1, NODES, W2
 
 NAME = "k8s.lab.test"
 EDITED = {"cluster_kubernetes_version": VERSION, "cluster_extra_sans": [NAME], "cluster_security_profile": "hardened"}
 MEASURED = {"measured_service_port": client.SERVED_PORT}
-BEFORE = (PREVIOUS, in_use.NODES)
 
 
-def furnish():
+def furnish(volume=W2):
     client.run_served_pods()
-    in_use.furnish()
+    in_use.furnish(volume)
 
 
-def edit(cluster, inputs=EDITED):
-    machines.create(W3)
-    cluster.inventory.reset(inputs, NODES)
+def edit(cluster, inputs, nodes):
+    """The last node is new."""
+    machines.create(nodes[-1])
+    cluster.inventory.reset(inputs, nodes)
 
 
 def assert_no_request_failed(run):

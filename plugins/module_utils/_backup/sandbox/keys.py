@@ -29,7 +29,7 @@ def on_node(manifest: str) -> list[str]:
 def _entries(text: str) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each key and each KMS in a configuration or a keyring, with its provider. A keyring names none."""
     with contextlib.suppress(ValueError, LookupError, TypeError, AttributeError):
-        document = next(filter(None, map(yaml_parser.as_data, yaml_parser.parse(text))), {})
+        document: dict[str, Any] = next(filter(None, map(yaml_parser.as_data, yaml_parser.parse(text))), {})
         yield from (("", key) for key in document.get("keys") or [])
         for provider in (one for entry in document.get("resources") or [] for one in entry["providers"]):
             for kind, settings in provider.items():

@@ -90,18 +90,14 @@ def prepare(request: Request, controller: ControllerFiles) -> Request:
 def planned(situation: Situation) -> dict[str, Any]:
     request, words = situation.request, situation.request.words
     host, path = place(str(words.get(FROM) or ""))
-    searched = [] if path else [one for one in _holders(situation) if one in request.found and one in request.run]
-    serving = [one.host for one in situation.control_planes if one.in_run and one.found and one.found["api_ready"]]
     return {
         "undelete": {
-            "host": next(iter(serving), situation.course.primary),
             "objects": _objects(words),
             "namespace": str(words.get(NAMESPACE) or "default"),
             "named": str(words.get(FROM) or ""),
             "snapshot": {"host": host, "path": path} if host else {},
             "archive": request.archive,
-            "searched": searched,
-            "unsearched": [] if path else [one for one in _holders(situation) if one not in searched],
+            "searched": [] if path else _holders(situation),
             "replace": words.get(REPLACE) in YES,
             "directory": _directory(words),
         }

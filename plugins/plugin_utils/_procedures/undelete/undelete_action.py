@@ -43,7 +43,7 @@ class UndeleteAction(SecretAction):
                 raise Refused(f"{backup.where} is a backup of another cluster, which may still use its volumes. `-e undelete_to=DIRECTORY` writes its objects")
             answer = self.secretly("_undelete", {"decode": {"values": backup.selection["values"], "key_files": list(backup.key_files)}}, variables)
             if "problem" in answer:
-                raise Refused(f"{backup.where} cannot be opened on {asked['host']}: {answer['problem']}")
+                raise Refused(f"{backup.where} cannot be opened on {self._task.delegate_to}: {answer['problem']}")
             decoded: Decoded = unpack(answer["decoded"])
             age = duration((datetime.now(UTC) - datetime.fromisoformat(backup.taken)).total_seconds())
             heading = f"{listed(map(described, wanted))} from {backup.where}, taken {backup.taken}, {age} ago"
@@ -90,7 +90,7 @@ class UndeleteAction(SecretAction):
         archives = backups.Archives(Path(plan["inputs"]["snapshot_directory"]), lambda path: self._archive(path, plan), constants.DEFAULT_LOCAL_TMP)
         backup = archives.newest(wanted, cluster, after=snapshot.get("taken", ""))
         skipped = [*(f"{host}:{text}" for host, one in searches.items() for text in one["problems"]), *archives.problems]
-        skipped += [f"the snapshots on {host}" for host in (*plan["undelete"]["unsearched"], *plan["undelete"]["searched"]) if host not in searches]
+        skipped += [f"the snapshots on {host}" for host in plan["undelete"]["searched"] if host not in searches]
         print_lines([f"Not searched: {text}." for text in skipped], constants.COLOR_WARN)
         if not (backup or snapshot):
             raise Refused(backups.none_has(wanted, searches, archives.times.values()))

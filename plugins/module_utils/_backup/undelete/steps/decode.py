@@ -84,7 +84,7 @@ def _with_live(api: Api, pairs: Sequence[Pair]) -> Iterator[Pair]:
         there = (
             {one["metadata"]["name"]: one for one in api.pages(path, size=50)} if len(own) > FEW else {name: api.get(f"{path}/{quote(name)}") for name in names}
         )
-        yield from ({**pair, "live": there.get(name)} for pair, name in zip(own, names))
+        yield from (Pair(resource=pair["resource"], backup=pair["backup"], live=there.get(name)) for pair, name in zip(own, names))
 
 
 def with_cluster(api: Api, pairs: Sequence[Pair], unread: dict[str, str]) -> Decoded:
