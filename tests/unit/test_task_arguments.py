@@ -76,4 +76,6 @@ def test_arguments_fit_the_module(calls):
 
 def test_a_task_names_one_step_and_gives_it_a_mapping(calls):
     with_steps = {name for name in MODULES if "run_step(" in (ROOT / f"plugins/modules/{name}.py").read_text(encoding="utf-8")}
+    # Without a step, the action of _undelete does the work.
+    calls = [(path, name, given) for path, name, given in calls if given or name != "_undelete"]
     assert with_steps and [(path, name) for path, name, given in calls if name in with_steps and (len(given) != 1 or "" in given.values())] == []

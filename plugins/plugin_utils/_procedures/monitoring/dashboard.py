@@ -66,7 +66,8 @@ SUMMARY = (
     Panel(
         "stat",
         "Age of the newest snapshot",
-        f"time() - max by (kind) (quorum_snapshot_last_success_timestamp_seconds{{{OWN}}})",
+        f"time() - max by (kind) (quorum_snapshot_last_success_timestamp_seconds{{{OWN}}}"
+        f' or label_replace(quorum_snapshot_proven_timestamp_seconds{{{OWN}}}, "kind", "proven", "", ""))',
         "{{kind}}",
         {**_colours("blue"), "unit": "s", "noValue": "None"},
     ),

@@ -87,7 +87,8 @@ class ActionModule(SecretAction):
         size, doubts = path.stat().st_size, list(found.doubts())
         kept = [f"  kept       {', '.join(one.name for one in found.closed)}: not opened by this password"] if found.closed else []
         is_proven = proof["outcome"] == "proven"
-        lines = [*archive.written(path, description, size, found.surplus, doubts), f"  {'proven' if is_proven else 'not proven':<10} {proof['detail']}", *kept]
+        lines = [*archive.written(path, description, size, found.surplus, doubts), *kept]
+        lines.insert(2, f"  {'proven' if is_proven else 'not proven':<10} {proof['detail']}")
         print_lines(lines, constants.COLOR_OK if is_proven and not doubts else constants.COLOR_WARN)
         if found.closed and not found.confirmed:
             raise AnsibleActionFail(

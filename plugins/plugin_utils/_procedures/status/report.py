@@ -11,7 +11,6 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status import service, upkeep
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_APPLY, RUN_VERIFY, Level, Row, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _rotation
@@ -40,6 +39,8 @@ def _add_causes(row: Row, causes: Sequence[Cause]) -> None:
     for title, same in list(alike.items())[:SHOWN_CAUSES]:
         first, hosts = same[0], named(dict.fromkeys(host for cause in same for host in cause.hosts))
         remedy = f"{RUN_REPAIR}, which shows its remedy first" if first.step else first.remedy
+        if not first.step and (others := [host for cause in same[1:] for host in cause.hosts]):
+            remedy += f"; likewise for {named(dict.fromkeys(others))}"
         row.add("warning" if first.kind == RUNNING else "attention", f"{title} ({hosts})" if hosts else title, f"{title}: {remedy}")
     if len(alike) > SHOWN_CAUSES:
         row.add("attention", f"and {len(alike) - SHOWN_CAUSES} more")
@@ -63,9 +64,9 @@ def _runs(evidence: Evidence, facts: Facts, causes: Sequence[Cause]) -> Row:
     if cordoned := [name for name, node in evidence.nodes.items() if node["unschedulable"]]:
         hosts = {planned["name"]: host for host, planned in evidence.plan["nodes"].items()}
         is_suspended = SUSPENDED in evidence.nodes[cordoned[0]]["annotations"] and cordoned[0] in hosts
-        command = resume_command(hosts[cordoned[0]]) if is_suspended else f"kubectl uncordon {cordoned[0]}"
-        step = "" if row.steps else f"when the work on {cordoned[0]} is done, run `{command}`"
-        row.add("warning", f"{'suspended' if is_suspended and len(cordoned) == 1 else 'out of service'}: {named(cordoned)}", step)
+        # The row Damage has the step for a suspended node.
+        step = "" if row.steps or is_suspended else f"when the work on {cordoned[0]} is done, run `kubectl uncordon {cordoned[0]}`"
+        row.add("warning", f"{'suspended' if is_suspended and len(cordoned) == 1 else 'cordoned'}: {named(cordoned)}", step)
     return row
 
 
@@ -74,6 +75,9 @@ def _rows(evidence: Evidence, facts: Facts, causes: Sequence[Cause]) -> list[Row
     _add_causes(damage, [cause for cause in causes if cause.kind not in (*OF_RUNS, *ELSEWHERE)])
     serving = [row(evidence, facts) for row in (service.nodes, service.api, service.etcd, service.endpoint)]
     kept = [row(evidence, facts) for row in (upkeep.backup, upkeep.certificates, upkeep.inventory, upkeep.reboots)]
+    for row in kept[1:] if facts.silent else ():
+        if row.level == "fine":
+            row.parts.append(f"not checked on {named(facts.silent)}")
     return [*([damage] if damage.parts else []), *serving, *kept, _runs(evidence, facts, causes)]
 
 
@@ -85,7 +89,7 @@ def _steps(rows: Sequence[Row], facts: Facts, causes: Sequence[Cause]) -> list[s
         return [*steps["Runs"], *steps.get("Damage", ()), *(steps["Nodes"][:1] if facts.silent else ())]
     if urgent := [row for row in rows if row.level == "attention" and row.name != "Backup"]:
         rows = [*sorted(urgent, key=lambda row: row.name not in FIRST), *(row for row in rows if row.name in ("Backup", "Runs") and facts.cluster)]
-        return list(dict.fromkeys(step for row in rows for step in row.steps)) or [RUN_VERIFY]
+        return list(dict.fromkeys([*(step for row in rows for step in row.steps), *(step for row in rows for step in row.last_steps)])) or [RUN_VERIFY]
     return list(dict.fromkeys(step for row in rows for step in row.steps))
 
 

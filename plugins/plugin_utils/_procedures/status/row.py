@@ -29,6 +29,8 @@ class Row:
     """What the owner could lose now."""
     steps: list[str] = field(default_factory=list)
     """What to do."""
+    last_steps: list[str] = field(default_factory=list)
+    """What cannot be undone, and so follows the steps of all rows."""
     figures: dict[str, Any] = field(default_factory=dict)
     """For programs that read the JSON."""
 

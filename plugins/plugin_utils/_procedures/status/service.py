@@ -26,7 +26,7 @@ def _silent(row: Row, facts: Facts) -> None:
     advice = why.write.partition(", or exclude")[0].replace(", correct", ", or correct")
     row.add("attention", f"no answer over SSH from {named(hosts)}", f"{named(alike)} ({why.wrong}): {advice}")
     if members := [host for host in hosts if facts.cluster and (facts.hosts[host].node or facts.hosts[host].etcd)]:
-        row.steps.append(f"only for a machine that is permanently lost, run `{remove_command(members if len(members) == 1 else ['HOST'])}`")
+        row.last_steps.append(f"only for a machine that is permanently lost, run `{remove_command(members if len(members) == 1 else ['HOST'])}`")
 
 
 def nodes(evidence: Evidence, facts: Facts) -> Row:
@@ -84,8 +84,10 @@ def _etcd_from_hosts(facts: Facts) -> Row:
     seen = f"{len(running)} of {counted(voters, 'member')} seen running" + (f" ({named(running)})" if running else "")
     row = Row("etcd", [seen, "it has a quorum" if has_quorum else "NO QUORUM"], figures={"voters": voters, "has_quorum": has_quorum})
     if not has_quorum:
-        risk = f"etcd needs {voters // 2 + 1} of its {counted(voters, 'member')}; the only data left may be on {named(read)}: do not reset or reinstall"
-        row.add("attention", risk=f"{risk} {verb(list(read), 'it', 'them')}")
+        risk = f"do not reset or reinstall {named(read)}, which may have the only data left; etcd needs {voters // 2 + 1} of its {counted(voters, 'member')}"
+        row.add("attention", risk=risk)
+        if facts.silent:
+            row.last_steps.append(f"only if the hosts that do not answer are permanently lost, `repair` can continue from {named(read)}; it says how")
     elif len(running) < voters:
         row.add("attention")
     return row
@@ -106,7 +108,15 @@ def etcd(evidence: Evidence, facts: Facts) -> Row:
     leader = next((_member(member) for member in members if member["leader"]), None)
     size = max(member["db_size"] or 0 for member in members)
     healthy = f"{len(voters) - len(down)} of {counted(len(voters), 'member')} up"
-    row = Row("etcd", [healthy, f"leader {leader or 'unknown'}", f"tolerates {counted(spare, 'failure') if spare else 'no failure'}", _mebibytes(size)])
+    row = Row(
+        "etcd",
+        [
+            healthy,
+            f"leader {leader or 'unknown'}",
+            f"tolerates {counted(spare, 'failure') if spare else 'no further failure' if down else 'no failure'}",
+            f"{_mebibytes(size)} of data",
+        ],
+    )
     row.figures = {"voters": len(voters), "has_quorum": True, "leader": leader, "tolerates": spare, "bytes": size}
     if down:
         names, is_ours = [_member(member) for member in down], evidence.plan["etcd"]["ours"]

@@ -56,7 +56,7 @@ def backup(evidence: Evidence, _facts: Facts) -> Row:
     copies = sorted(_copies(evidence))
     near, away = (next((copy for copy in copies if copy[2] is wanted), None) for wanted in (False, True))
     row = Row("Backup", [f"{duration(near[0])} ago on {near[1]}" if near else "no snapshot on the hosts"])
-    row.parts.append(f"off the control planes: {f'{duration(away[0])} ago, {away[1]}' if away else 'none'}")
+    row.parts.append(f"copy off the control planes: {f'{duration(away[0])} ago, {away[1]}' if away else 'none'}")
     proven = last_proven(evidence)
     row.parts.insert(1, f"last proven: {f'{duration(proven[0])} old' if proven else 'none yet'}")
     ages = {"age_seconds": copies[0] if copies else None, "off_site_age_seconds": away, "proven_age_seconds": proven}
@@ -64,9 +64,9 @@ def backup(evidence: Evidence, _facts: Facts) -> Row:
     if not copies:
         row.add("warning", risk="if etcd's data is lost, the whole cluster is: no backup is known")
     else:
-        everything = f"those of the last {duration(away[0])}" if away else "everything is lost: no backup has left them"
+        everything = f"those of the last {duration(away[0])}" if away else "every object is lost: no backup is kept elsewhere"
         row.risks.append(f"a restore loses the changes of the last {duration(copies[0][0])}; if all control planes are lost, {everything}")
-    row.add_checks(_snapshots(evidence), "snapshots are missing or late" if near else "")
+    row.add_checks(_snapshots(evidence), "scheduled snapshots have stopped or failed" if near else "")
     row.add_checks(_proofs(evidence), "backups are not proven")
     row.add_checks(_uploads(evidence), "uploads fail or are late" if away else "")
     for one in evidence.plan["protections"]:

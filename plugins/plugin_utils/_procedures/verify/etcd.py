@@ -127,7 +127,7 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
 
 def proofs_of(evidence: Evidence) -> dict[str, Proofs]:
     """By the control planes that have tried one."""
-    return {host: proofs for host, found in evidence.found.items() if (proofs := found["snapshots"].get("proofs"))}
+    return {host: proofs for host, found in evidence.found.items() if (proofs := found.get("snapshots", {}).get("proofs"))}
 
 
 def last_proven(evidence: Evidence) -> tuple[float, str] | None:

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import OFF_SITE, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _together
@@ -59,6 +60,9 @@ def _renewal(evidence: Evidence) -> Iterator[Check]:
     if not plan["inputs"].get("renewal_schedule"):
         return
     found = {host: one["renewal"] for host, one in evidence.found.items() if host in plan["nodes"] or host in plan["etcd_hosts"]}
+    # suspend_node stops the timer.
+    suspended = {name for name, node in evidence.nodes.items() if SUSPENDED in node.get("annotations", ())}
+    found = {host: one for host, one in found.items() if plan["nodes"].get(host, {}).get("name") not in suspended}
     if is_off(evidence, RENEWAL) and not (found := {host: one for host, one in found.items() if one["installed"]}):
         return
     problems = _together((host, one["problem"]) for host, one in found.items() if one["problem"])

@@ -71,6 +71,7 @@ def arguments(tmp_path: Path) -> dict[str, Any]:
     (tmp_path / "node").mkdir(exist_ok=True)
     (tmp_path / "node/etcd.db").write_bytes(SNAPSHOT)
     taken = {"path": "/etcd.db", "taken": "2026-11-28T17:00:00Z", "revision": 2, "keys": 1, "size": len(SNAPSHOT), "sha256": SNAPSHOT[-32:].hex()}
+    taken["proof"] = {"outcome": "proven", "detail": "9 objects of 2 kinds were read"}
     cluster = {"name": "lab", "version": "1.37.2", "etcd_members": [], "documents": DOCUMENTS}
     return {"snapshot": taken, "cluster": cluster, "host": "cp1", "ca_hash": "sha256:aa", "directory": str(tmp_path / "archives"), "keep": 1}
 
@@ -119,6 +120,15 @@ def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
         assert tracemalloc.get_traced_memory()[1] < len(content)
     finally:
         tracemalloc.stop()
+
+
+def test_an_archive_that_is_not_proven_is_kept_and_replaces_none(tmp_path: Path, printed: list[str]) -> None:
+    host, given = Host(tmp_path / "node", "right"), arguments(tmp_path)
+    host.run(snapshot_action, given)
+    given["snapshot"] |= {"taken": "2026-11-29T17:00:00Z", "proof": {"outcome": "failed", "detail": "secrets cannot be read"}}
+    with pytest.raises(AnsibleActionFail, match="is not proven.*secrets cannot be read"):
+        host.run(snapshot_action, given)
+    assert len(list((tmp_path / "archives").glob("*.tar"))) == 2
 
 
 def test_the_oldest_archive_goes(tmp_path: Path, printed: list[str]) -> None:

@@ -58,7 +58,7 @@ def test_the_drills_words_are_its_roles_inputs_but_for_those_of_the_playbook() -
 def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
     inputs = set(read(ROOT / "roles/reboot/meta/argument_specs.yml")["argument_specs"]["main"]["options"])
     given = {name for task in read(ROOT / "playbooks/tasks/reboot/work.yml") for name in task.get("vars", {})}
-    shared = {TAKEOVER, "evict_unmanaged_pods", "skip_drain", "fail_jobs", "ignore_admission"}
+    shared = {TAKEOVER, "evict_unmanaged_pods", "skip_drain", "fail_jobs", "ignore_missing_images", "ignore_admission"}
     assert given < inputs and set(REBOOT.words) == (inputs - given) | shared | {"reboot_all", "reboot_update", "stop_after", "stop_before"}
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import _verdict
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.report import lines
@@ -50,6 +50,7 @@ def test_with_a_worker_and_a_control_plane_off_no_reboot_is_advised() -> None:
     assert verdict == "attention" and "The API still answers." in text and "any one of cp1, cp2 stops etcd" in text
     assert "1. cp3, w2 (port 22: Connection timed out): start the host" in text
     assert "due on cp1" in text and "kubeadm.reboot" not in text
+    assert "not checked on cp3, w2" in text and "remove_node" in text.splitlines()[-1]
 
 
 def test_without_a_quorum_the_hosts_tell_of_etcd_and_backups() -> None:
@@ -73,7 +74,7 @@ def test_an_interrupted_run() -> None:
     world["cluster"]["lease"] = {**LEASE, "run": "", "failed": "a gate", "options": "-e reboot_all=yes"}
     world["cluster"]["nodes"][3].update(unschedulable=True, annotations={MAINTENANCE: "run"})
     verdict, text = status(world)
-    assert verdict == "attention" and "it failed: a gate; out of service: w1" in text and "uncordon" not in text
+    assert verdict == "attention" and "it failed: a gate; cordoned: w1" in text and "uncordon" not in text
     assert "1. reboot did not finish: run `ansible-playbook quorum.kubeadm.reboot -e reboot_all=yes`" in text
 
 
@@ -89,8 +90,25 @@ def test_a_stale_backup() -> None:
     for host in CONTROL_PLANES:
         world["found"][host]["snapshots"] = {"scheduled": True, "failed": False, "last": ago(days=3), "due": ago(hours=71)}
     verdict, text = status(world)
-    assert verdict == "attention" and "the changes of the last 3 days" in text and "no backup has left them" in text
+    assert verdict == "attention" and "the changes of the last 3 days" in text and "no backup is kept elsewhere" in text
     assert "systemctl start quorum-etcd-snapshots" in text and "kubeadm.snapshot" in text
+
+
+def test_the_last_proof_and_a_failed_one() -> None:
+    world = healthy()
+    world["found"]["cp1"]["snapshots"]["proofs"] = {"proven": ago(hours=5)}
+    assert status(world)[0] == "fine" and "last proven: 5 hours old" in status(world)[1]
+    world["found"]["cp2"]["snapshots"]["proofs"] = {"failed": "secrets cannot be read"}
+    verdict, text = status(world)
+    assert verdict == "attention" and "on cp2 the last one is not: secrets cannot be read" in text
+
+
+def test_a_suspended_node_has_one_step_and_no_broken_timer() -> None:
+    world = healthy()
+    world["cluster"]["nodes"][1].update(unschedulable=True, annotations={MAINTENANCE: "run", SUSPENDED: "run"})
+    world["found"]["cp2"]["renewal"]["problem"] = "the timer is stopped or disabled"
+    text = status(world)[1]
+    assert text.count("resume_node") == 1 and "timer" not in text
 
 
 def test_an_expired_certificate() -> None:
