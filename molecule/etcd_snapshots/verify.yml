@@ -40,8 +40,9 @@
         that:
           - snapshots.files | length == 2
           - snapshots.files | map(attribute='mode') | unique == ['0600']
-          - journal.stdout_lines | length == 3
-          - journal.stdout_lines | reject('match', said) | length == 0
+          - journal.stdout_lines | select('match', said) | length == 3
+          - journal.stdout_lines | reject('match', said) | map('regex_search', 'proven') | list == ['proven']
+          - found.node.snapshots.proofs.proven is defined
           - found.node.snapshots.scheduled and not found.node.snapshots.failed and found.node.snapshots.last is not none
       vars:
         said: "/var/lib/quorum.kubeadm/snapshots/timer-[0-9TZ]+.db: [0-9.]+ MiB in [0-9.]+ s$"
