@@ -64,9 +64,10 @@ def _upgrade(state: Mapping[str, Any]) -> list[str]:
 def _reconfigure(settings: Settings) -> list[str]:
     if not settings.rows:
         return _step("Compare the settings again, and change those that differ then, one node at a time.")
-    restarts = f"{listed(settings.restarted)} will restart where their settings change." if settings.restarted else "No component restarts."
+    restarts = f"This restarts {listed(settings.restarted)} where settings change." if settings.restarted else "No component restarts."
     drains = f"{abridged(settings.drained, SHOWN)} will be drained." if settings.drained else "No node is drained."
-    return _step(f"Change settings on {abridged(settings.visited, SHOWN)}, one at a time.", [*(row.strip() for row in settings.rows), f"{restarts} {drains}"])
+    pace = ", one at a time" if len(settings.visited) > 1 else ""
+    return _step(f"Change settings on {abridged(settings.visited, SHOWN)}{pace}.", [*(row.strip() for row in settings.rows), f"{restarts} {drains}"])
 
 
 ENCRYPT = _step("Rewrite the encrypted objects, and erase their old values from etcd.", ["Each etcd member restarts once. No node is drained."])
@@ -104,7 +105,7 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
     begins_with_site = is_compared and bool(state["joins_first"] or is_needed or corrections)
     described = {"upgrade": _upgrade(state), "reconfigure": _reconfigure(settings), "rotate_encryption_key": ENCRYPT}
     site, between = list(_site(state, corrections)), [described[name] for name in rolling]
-    last = _step("Correct what else differs on the hosts then.")
+    last = _step("Compare the hosts once more, and correct whatever still differs.")
     if begins_with_site and state["joining"] and rolling:
         between[0] = [*between[0], f"  This step and the later ones also cover {abridged(state['joining'], SHOWN)}."]
     steps = [*(site or [_step("Update the pod network.")]), *between, last] if begins_with_site else [*between, *site, *([] if site else [last])]

@@ -82,7 +82,7 @@ def _require(program: str) -> None:
 def local_archive(said: str, request: Request, controller: ControllerFiles) -> LocalArchive:
     """`said` is a file, a directory, the URL of an archive or of its prefix, or `newest`. Raises Unavailable."""
     inputs = read_inputs(request.variables).cluster
-    url = said if "://" in said else controller.locate(said)
+    url = said if "://" in said else os.path.abspath(said) if os.path.exists(said) else controller.locate(said)
     if said in NEWEST and not os.path.isfile(url):
         url = inputs.snapshot_destination
         if not url:

@@ -64,7 +64,7 @@ def none_has(wanted: Iterable[Name], searches: Mapping[str, Mapping[str, Any]], 
     times, names = sorted([*(time for one in searches.values() for time in one["searched"]), *archived]), [described(one) for one in wanted]
     if not times:
         return "there is no snapshot on the hosts, and no archive in cluster_snapshot_directory. Name a backup with `-e undelete_from=`"
-    advice = "Name them one at a time, since they must be in one backup" if len(names) > 1 else "Check the name"
+    advice = "Name them one at a time, since they must be in one backup" if len(names) > 1 else "Check the name, and its case"
     return (
         f"none of the {len(times)} backups from {times[0]} to {times[-1]} has {listed(names)}. {advice}. For an object, check undelete_namespace too. "
         "An uploaded archive is searched only if `-e undelete_from=` names it"

@@ -52,7 +52,7 @@ class Plan:
         self._has_several = len({name.namespace for name in self._pairs} - {""}) > 1
         self._rows: dict[str, list[str]] = defaultdict(list)
         self._writes: dict[Name, Write] = {}
-        self.unchanged = 0
+        self.unchanged, self.could_replace = 0, False
         for resource, why in decoded["unread"].items():
             self._rows["left out"].append(f"all {resource}: that kind {why}")
         for name, pair in self._pairs.items():
@@ -113,23 +113,36 @@ class Plan:
             self._write(pair, "finish", wanted)
         elif not fields:
             self.unchanged += 1
-        elif name.resource not in KEPT and (self._replaces or (is_new and name[::2] == ("serviceaccounts", "default"))):
-            if name.resource == "services" and "clusterIPs" in live["spec"]:
-                wanted["spec"] |= {field: live["spec"][field] for field in ("clusterIP", "clusterIPs")}
-                services.give_way(wanted, self._taken)
-                if not (fields := list(objects.differences(wanted, there))):
-                    self.unchanged += 1
-                    return
+        elif name.resource in KEPT or live.get("immutable") is True:
+            why = "such an object is never replaced" if name.resource in KEPT else "it is immutable: to go back, delete it and undelete it"
+            self._say("differs", pair, f"{abridged(fields, 4)}; {why}")
+            if name.resource == CLAIMS and "spec.volumeName" in fields and wanted["spec"].get("volumeName"):
+                self._tell_of_former_volume(pair, wanted)
+        else:
+            self._replace(pair, wanted, there, live, self._replaces or (is_new and name[::2] == ("serviceaccounts", "default")))
+
+    def _replace(self, pair: Pair, wanted: KubernetesObject, there: KubernetesObject, live: KubernetesObject, is_allowed: bool) -> None:
+        if pair["resource"] == "services":
+            for text in services.keep_place(wanted, there, self._taken):
+                self._say("note", pair, text)
+        if not (fields := abridged(list(objects.differences(wanted, there)), 4)):
+            self.unchanged += 1
+        elif is_allowed:
             wanted["metadata"] |= {field: value for field, value in live["metadata"].items() if field in ("resourceVersion", "ownerReferences")}
             self._write(pair, "replace", wanted)
-            self._say("replace", pair, abridged(fields, 4))
+            self._say("replace", pair, fields)
         else:
-            self._say("differs", pair, f"{abridged(fields, 4)}{'; such an object is never replaced' if name.resource in KEPT else ''}")
-            old = pair["backup"].get("spec", {}).get("volumeName") if name.resource == CLAIMS else None
-            if old in self._volumes and "spec.volumeName" in fields:
-                self._say(
-                    "note", pair, f"its former data are in the volume {old}. To bind that again, delete the new claim and its workload, and undelete them"
-                )
+            self.could_replace = True
+            self._say("differs", pair, fields)
+
+    def _fate(self, claim: KubernetesObject) -> tuple[volumes.Fate, Pair | None]:
+        old = self._pairs.get(Name(VOLUMES, "", claim["spec"]["volumeName"]))
+        return volumes.fate(claim, old["backup"] if old else None, self._volumes), old
+
+    def _tell_of_former_volume(self, pair: Pair, claim: KubernetesObject) -> None:
+        fate, _old = self._fate(claim)
+        again = f"its former data are in the volume {claim['spec']['volumeName']}. To bind that again, delete the new claim and its workload, and undelete them"
+        self._say("note", pair, f"does not have its former data: {fate.why}" if fate.action == "lost" else again)
 
     def _create(self, name: Name, pair: Pair) -> None:
         body = objects.manifest(name.resource, pair["backup"])
@@ -154,8 +167,7 @@ class Plan:
 
     def _bind(self, pair: Pair, claim: KubernetesObject) -> None:
         name = claim["spec"]["volumeName"]
-        old = self._pairs.get(Name(VOLUMES, "", name))
-        fate = volumes.fate(claim, old["backup"] if old else None, self._volumes)
+        fate, old = self._fate(claim)
         if fate.action == "lost":
             del claim["spec"]["volumeName"]
             self._say("DATA LOST", pair, f"{fate.why}. The claim comes back without it, and gets another volume")

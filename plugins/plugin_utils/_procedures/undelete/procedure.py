@@ -12,6 +12,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_checks import check_words
@@ -24,12 +25,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 OBJECTS, NAMESPACE, FROM, REPLACE, TO = "undelete", "undelete_namespace", "undelete_from", "undelete_replace", "undelete_to"
 LABEL = r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?"
 # RBAC allows nearly any name.
-OBJECT = re.compile(r"[\w.-]+/[^/%?#\s]{1,253}")
+OBJECT = re.compile(r"[\w.-]+/[^/%\t\n]{1,253}")
 
 
 def _objects(words: Mapping[str, Any]) -> list[str]:
     given = words.get(OBJECTS) or ""
-    return list(dict.fromkeys(map(str, given) if isinstance(given, list) else str(given).replace(",", " ").split()))
+    parts = map(str, given) if isinstance(given, list) else str(given).split(",")
+    return list(dict.fromkeys(word for part in parts for word in ([part.strip()] if part.count("/") == 1 else part.split())))
 
 
 def _directory(words: Mapping[str, Any]) -> str:
@@ -46,14 +48,18 @@ def check_objects(situation: Situation) -> Iterator[Problem]:
         yield Problem(f"-e {OBJECTS}", "is not set", write)
     for word in objects:
         if not (OBJECT.fullmatch(word) or re.fullmatch(LABEL, word)):
-            yield Problem(f"-e {OBJECTS}", f"{word!r} is neither the name of a namespace nor KIND/NAME", write)
+            yield Problem(f"-e {OBJECTS}", f"{word!r} is neither the name of a namespace, which is in lower case, nor KIND/NAME", write)
     if namespace and not re.fullmatch(LABEL, namespace):
         yield Problem(f"-e {NAMESPACE}", f"{namespace!r} is not the name of a namespace", write)
     elif namespace and (bare := [word for word in objects if "/" not in word]):
         yield Problem(f"-e {OBJECTS}", f"{bare[0]} has no kind, although {NAMESPACE} is set", write)
     # Where Ansible puts the words of any -e that have no `=`.
     if "_raw_params" in situation.request.said:
-        yield Problem("-e", "has lost a word, since Ansible has cut a value at a space", "separate objects by commas alone, and put inner quotes around a path")
+        yield Problem(
+            "-e",
+            "has lost a word, since Ansible has cut a value at a space",
+            "separate objects by commas alone, and put inner quotes around a value with a space",
+        )
 
 
 def _holders(situation: Situation) -> list[str]:
@@ -62,9 +68,12 @@ def _holders(situation: Situation) -> list[str]:
 
 def check_places(situation: Situation) -> Iterator[Problem]:
     request = situation.request
-    host, _path = place(str(request.words.get(FROM) or ""))
+    host, path = place(str(request.words.get(FROM) or ""))
     if host and not (host in (*request.groups.control_planes, *request.etcd_hosts) and host in request.found):
         yield Problem(f"-e {FROM}", f"{host} is not a control plane or etcd host that answers", f"name one of {', '.join(_holders(situation))}, or an archive")
+    elif not host and path.endswith(".db"):
+        write = f"write its host and whole path, as in {_holders(situation)[0]}:/{DIRECTORY}/{Path(path).name}"
+        yield Problem(f"-e {FROM}", "is a snapshot, and the controller reads only archives", write)
     if directory := _directory(request.words):
         if wrong := f"{directory} is not a directory" if os.path.isfile(directory) else kubeconfig.unwritable(Path(directory, "file")):
             yield Problem(f"-e {TO}", wrong, "write another directory on the controller")

@@ -30,3 +30,18 @@ def give_way(service: KubernetesObject, taken: dict[object, str]) -> list[str]:
         if holder.get(field) in lost:
             del holder[field]
     return [f"gets another {'node port' if isinstance(value, int) else 'cluster IP'}: {other} has {value} now" for value, other in lost.items()]
+
+
+def keep_place(service: KubernetesObject, live: KubernetesObject, taken: dict[object, str]) -> list[str]:
+    """Give a manifest the cluster IP of the Service that exists, which cannot change, and its node ports where the former ones are taken."""
+    spec, own = service["spec"], f"{service['metadata']['namespace']}/{service['metadata']['name']}"
+    if "clusterIPs" in spec and "clusterIPs" in live["spec"]:
+        spec |= {field: live["spec"][field] for field in ("clusterIP", "clusterIPs")}
+    present = {port.get("name"): port for port in live["spec"].get("ports", [])}
+    places = ((spec, live["spec"], "healthCheckNodePort"), *((port, present.get(port.get("name"), {}), "nodePort") for port in spec.get("ports", [])))
+    notes = []
+    for mine, theirs, field in places:
+        if (other := taken.get(mine.get(field), own)) != own:
+            notes.append(f"cannot have the node port {mine.pop(field)} again: {other} has it")
+            mine |= {field: theirs[field]} if field in theirs else {}
+    return notes

@@ -53,7 +53,7 @@ class UndeleteAction(SecretAction):
         except (Refused, OSError) as error:
             return refuse(f"quorum.kubeadm.undelete has changed nothing: {str(error).rstrip('.')}.", "nothing was undeleted")
         print_lines([f"Plan: undelete {heading}.", *changes.lines(in_full=self._task.diff)])
-        if changes.row("differs") and not asked["replace"]:
+        if changes.could_replace:
             print_lines(["Objects that differ stay as they are. `-e undelete_replace=yes` replaces them."])
         if not changes.writes:
             print_lines(
@@ -108,7 +108,7 @@ class UndeleteAction(SecretAction):
         done = self.secretly("_undelete", {"create": {"writes": pack(changes.writes)}}, variables)
         print_lines([f"  {'note':<10} {text}" for text in done["notes"]], constants.COLOR_WARN)
         if done["failures"]:
-            advice = f"Correct this, and repeat the run with `-e {shlex.quote(f'undelete_from={backup.where}')}`: a newer backup has only a part."
+            advice = f"Correct this, and repeat the run with `-e {shlex.quote(f'undelete_from={backup.where}')}`, so that it takes the same backup."
             text = "\n".join([f"{done['written']} of {len(changes.writes)} objects were written.", *(f"- {one}" for one in done["failures"]), advice])
             return refuse(text, len(done["failures"])) | {"changed": done["changed"]}
         lost = [f"The data of {counted(len(changes.row('DATA LOST')), 'volume')} did NOT come back; see the plan above."] if changes.row("DATA LOST") else []

@@ -152,6 +152,17 @@ def test_a_claim_is_never_replaced():
     made = plan(backup, live=[NAMESPACE, live, volume()], replaces=True)
     assert made.writes == []
     assert "former data are in the volume pv" in made.row("note")[0]
+    (note,) = plan(backup, live=[NAMESPACE, live, volume(claim="other")]).row("note")
+    assert "does not have its former data" in note and "delete" not in note
+
+
+def test_what_cannot_be_replaced_is_neither_written_nor_recommended():
+    frozen = [thing("Secret", "db", immutable=True, data={"password": text}) for text in ("b2xk", "bmV3")]
+    ports = [thing("Service", name, spec={"ports": [{"nodePort": port}]}) for name, port in (("web", 30001), ("web", 30002), ("other", 30001))]
+    for replaces in (False, True):
+        made = plan(frozen[0], ports[0], live=[NAMESPACE, frozen[1], *ports[1:]], replaces=replaces)
+        assert (made.writes, made.could_replace) == ([], False)
+        assert "immutable" in made.row("differs")[0] and made.row("note") == ["Service web: cannot have the node port 30001 again: shop/other has it"]
 
 
 def test_a_repeated_run_finishes_what_a_killed_one_has_created():

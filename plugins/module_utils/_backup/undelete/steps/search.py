@@ -59,8 +59,11 @@ def main(module: AnsibleModule) -> None:
         with open(path, "rb") as file:
             selection = select(file, wanted, is_strict=False)
         _require_whole(Path(path))
-    except (Refused, OSError) as error:
-        module.exit_json(changed=False, problem=f"cannot be read: {error.strerror}" if isinstance(error, OSError) else str(error))
+    except Refused as error:
+        module.exit_json(changed=False, problem=str(error))
+    except OSError as error:
+        there = ", ".join(sorted(one.name for one in Path("/", DIRECTORY).glob("*.db"))) or "none"
+        module.exit_json(changed=False, problem=f"cannot be read: {error.strerror}. The snapshots in /{DIRECTORY} there are: {there}")
     module.exit_json(changed=False, selection=selection, taken=_taken(Path(path)))
 
 
