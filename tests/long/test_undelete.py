@@ -36,10 +36,11 @@ def test_a_namespace_comes_back_with_its_data(cluster):
     cluster.run("undelete", "--check", undelete="shop").says("create +Secret clerk-token, db", "left out +Job migrate: it had finished")
     assert "shop" not in client.names("namespaces")
 
-    cluster.run(MEASURE, step="start", **apply.MEASURED)
+    measured = {**apply.MEASURED, "measured_ca_certificate": CP1.read("/etc/kubernetes/pki/ca.crt")}
+    cluster.run(MEASURE, step="start", **measured)
     run = cluster.run("undelete", "-vvv", undelete="shop").says("bind +PersistentVolumeClaim data-stock-0: to its volume shop-stock")
-    measured = checks.totals(cluster.run(MEASURE, step="stop", **apply.MEASURED))
-    assert [(one.reads.failed, one.writes.failed, one.service.failed) for one in measured] == [(0, 0, 0)]
+    totals = checks.totals(cluster.run(MEASURE, step="stop", **measured))
+    assert [(one.reads.failed, one.writes.failed, one.service.failed) for one in totals] == [(0, 0, 0)]
     shop.assert_works()
     assert shop.PASSWORD not in run.output
     assert client.names("jobs", IN_SHOP) == []

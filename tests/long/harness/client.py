@@ -105,7 +105,7 @@ def lease_holder():
 
 
 def pods_ready():
-    pods = get("pods", "--all-namespaces")["items"]
+    pods = get("pods", "--all-namespaces", "--field-selector=status.phase!=Succeeded")["items"]
     return {f"{pod['metadata']['namespace']}/{pod['metadata']['name']}": ready_condition(pod).get("status") == "True" for pod in pods}
 
 
