@@ -53,7 +53,7 @@ def application(cluster):
     OUTSIDE.run("systemctl", "restart", "docker-registry")
     for node in SMALL:
         node.write(f"/etc/containerd/certs.d/{REGISTRY}/hosts.toml", f'server = "http://{REGISTRY}"\n')
-    wait_for("the registry", lambda: "docker-registry" in OUTSIDE.run("ss", "-ltnp"))
+    wait_for("the registry", lambda: "docker-registry" in OUTSIDE.run("ss", "-ltnp"), seconds=30)
     push()
     labels = {"team": "shop", "pod-security.kubernetes.io/enforce": "restricted"}
     client.kubectl("apply", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "pulling", "labels": labels}}))

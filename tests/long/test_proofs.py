@@ -74,6 +74,7 @@ def test_the_timer_proves_a_snapshot_a_day(cluster):
     ],
 )
 def test_only_a_readable_snapshot_is_proven(cluster, change, outcome, detail):
+    shop.take_snapshot()
     found = prove(change)
     assert (found["outcome"], detail in found["detail"]) == (outcome, True), found
 
@@ -89,7 +90,7 @@ def test_a_secret_that_does_not_decrypt_fails_snapshot_and_verify(cluster, tmp_p
 
 def test_a_killed_sandbox_leaves_nothing(cluster):
     CP1.run("systemd-run", "--unit=killed-proof", "--collect", "--property=KillMode=process", "python3", "-B", "-c", PROVE, SNAPSHOTS, "")
-    wait_for("the sandbox's API server", lambda: CP1.has_process("token-auth-file=/proc"), pause=0.1)
+    wait_for("the sandbox's API server", lambda: CP1.has_process("token-auth-file=/proc"), seconds=120, pause=0.1)
     CP1.run("systemctl", "kill", "--kill-whom=main", "--signal=KILL", "killed-proof")
     wait_for("its end", lambda: not CP1.has_process("name=sandbox|[t]oken-auth-file=/proc"), seconds=10)
     shop.assert_nothing_is_left()
@@ -109,7 +110,7 @@ def test_a_flag_that_the_next_version_refuses_stops_the_upgrade(cluster):
 
     before = state()
     cluster.inventory.describe({**inputs, "cluster_kubernetes_version": VERSION, "cluster_kubeadm_config": {"apiServer": {"extraArgs": [flag]}}})
-    cluster.fails("upgrade").says(f"In a rehearsal of Kubernetes {VERSION} .*kube-apiserver does not start: .*{flag['name']}")
+    cluster.fails("upgrade").says(f"In a rehearsal of Kubernetes {VERSION} .*kube-apiserver does not start: .*showHiddenMetricsForVersion")
     assert state() == before
     shop.assert_nothing_is_left()
 

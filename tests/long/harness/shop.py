@@ -74,4 +74,4 @@ def assert_works():
 def assert_nothing_is_left(machine=CP1):
     """Of a sandbox."""
     assert not machine.has_process("name=sandbox|[t]oken-auth-file=/proc")
-    assert "sandbox" not in machine.read("/proc/mounts")
+    assert "quorum.kubeadm." not in machine.read("/proc/mounts")
