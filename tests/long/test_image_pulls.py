@@ -6,30 +6,46 @@
 from __future__ import annotations
 
 import json
+import tarfile
 
 import pytest
 from harness import client, machines, steps
+from harness.commands import STATE
+from harness.inventory import load
 from harness.machines import CP1, NETWORK, W1, Machine
 from harness.waiting import wait_for
 
 SMALL = (CP1, W1)
 OUTSIDE = Machine("outside", f"{NETWORK.addresses}90")
 REGISTRY, LOGIN = f"{OUTSIDE.address}:5000", ("lab", "lab-only")
-IMAGE, ORIGINAL = f"{REGISTRY}/shop/web:1", "registry.k8s.io/e2e-test-images/agnhost:2.66.1"
+IMAGE = f"{REGISTRY}/shop/web:1"
 CTR = ("ctr", "--namespace=k8s.io", "images")
 IN_NAMESPACE = "--namespace=pulling"
 POD = {
     "imagePullSecrets": [{"name": "login"}],
     "terminationGracePeriodSeconds": 1,
     "securityContext": {"runAsNonRoot": True, "runAsUser": 1000, "seccompProfile": {"type": "RuntimeDefault"}},
-    "containers": [
-        {"name": "web", "image": IMAGE, "args": ["pause"], "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}}
-    ],
+    "containers": [{"name": "web", "image": IMAGE, "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}}],
 }
 
 
-def push():
-    W1.run(*CTR, "push", "--local", "--plain-http", f"--user={':'.join(LOGIN)}", IMAGE, ORIGINAL, seconds=300)
+def load_image(node, directory):
+    """The pause image with another ID: a kubelet asks all pods for credentials that one has needed for an ID."""
+    with tarfile.open(STATE / "bundle/images/pause.tar") as archive:
+        archive.extractall(directory / "image", filter="data")
+
+    def blob(descriptor):
+        return f"blobs/{descriptor['digest'].replace(':', '/')}"
+
+    manifest = load(directory / "image" / blob(load(directory / "image/index.json")["manifests"][0]))
+    (directory / "config.json").write_text(json.dumps({**load(directory / "image" / blob(manifest["config"])), "author": "shop"}))
+    layers = [f"image/{blob(one)}" for one in manifest["layers"]]
+    (directory / "manifest.json").write_text(json.dumps([{"Config": "config.json", "RepoTags": [IMAGE], "Layers": layers}]))
+    with tarfile.open(directory / "web.tar", "w") as archive:
+        for name in ("manifest.json", "config.json", *layers):
+            archive.add(directory / name, name)
+    machines.docker("cp", directory / "web.tar", f"{node.container}:/root/web.tar")
+    node.run(*CTR, "import", "/root/web.tar")
 
 
 def write_login(password):
@@ -42,7 +58,7 @@ def pods():
 
 
 @pytest.fixture(autouse=True)
-def application(cluster):
+def application(cluster, tmp_path):
     """It runs on the worker, which alone has its image."""
     steps.run_applications()
     machines.create(OUTSIDE)
@@ -54,7 +70,9 @@ def application(cluster):
     for node in SMALL:
         node.write(f"/etc/containerd/certs.d/{REGISTRY}/hosts.toml", f'server = "http://{REGISTRY}"\n')
     wait_for("the registry", lambda: "docker-registry" in OUTSIDE.run("ss", "-ltnp"), seconds=30)
-    push()
+    load_image(W1, tmp_path)
+    W1.run(*CTR, "push", "--local", "--plain-http", f"--user={':'.join(LOGIN)}", IMAGE)
+    W1.run("crictl", "rmi", IMAGE)
     labels = {"team": "shop", "pod-security.kubernetes.io/enforce": "restricted"}
     client.kubectl("apply", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "pulling", "labels": labels}}))
     write_login(LOGIN[1])
@@ -66,14 +84,14 @@ def application(cluster):
     client.kubectl("rollout", "status", "deployment/web", IN_NAMESPACE, "--timeout=120s", "--request-timeout=0")
     client.kubectl("uncordon", CP1.name)
     yield
-    client.kubectl("delete", "namespace", "pulling", "--wait=false")
+    client.kubectl("delete", "namespace", "pulling", "--timeout=120s", "--request-timeout=0")
     for node in SMALL:
         node.run("rm", "-r", f"/etc/containerd/certs.d/{REGISTRY}")
     machines.destroy(OUTSIDE)
 
 
 @steps.needs(steps.INPUTS, SMALL)
-def test_a_reboot_stops_before_the_eviction(cluster):
+def test_a_reboot_stops_before_the_eviction(cluster, tmp_path):
     before, booted = pods(), W1.booted_at()
     (name,) = before
 
@@ -89,7 +107,7 @@ def test_a_reboot_stops_before_the_eviction(cluster):
 
     # Offline, with the image on the other node.
     OUTSIDE.run("systemctl", "stop", "docker-registry")
-    CP1.run(*CTR, "tag", ORIGINAL, IMAGE)
+    load_image(CP1, tmp_path)
     cluster.run("reboot", "--limit=w1", reboot_all="yes")
     assert list(pods().values()) == [CP1.name]
     steps.assert_works(SMALL)

@@ -55,10 +55,12 @@ def full_name(image: str) -> str:
 
 
 def _has(node: KubernetesObject, pod: KubernetesObject, container: Mapping[str, Any]) -> bool:
-    """A kubelet may ask the registry again for an image that needs a pull secret."""
+    """A kubelet may ask the registry again for an image that needs a pull secret, also if it has needed one only under another name."""
     if container.get("imagePullPolicy") == "Always" or pod["spec"].get("imagePullSecrets"):
         return False
-    return any(full_name(container["image"]) in (one.get("names") or ()) for one in node["status"].get("images") or [])
+    names = next((one["names"] for one in node["status"].get("images") or [] if full_name(container["image"]) in (one.get("names") or ())), ())
+    # An import adds a name of its own, which has no registry.
+    return len({re.sub(r"(:[^:/]+|@.*)$", "", name) for name in names if "/import-" not in f"/{name}"}) == 1
 
 
 def pulls(pods: Sequence[KubernetesObject], nodes: Mapping[str, KubernetesObject], destinations: Callable[[KubernetesObject], Sequence[str]]) -> list[Pull]:

@@ -45,6 +45,14 @@ def test_only_nodes_that_may_need_the_registry_pull():
     assert pulling([pod(policy="Always")], having=everywhere, places=()) == ["w1"]
 
 
+def test_an_image_that_came_from_another_repository_too_may_need_credentials():
+    def pulled(*names):
+        return bool(pulls([pod()], {"w2": {"status": {"images": [{"names": ["docker.io/library/nginx:1", *names]}]}}}, lambda _pod: ["w2"]))
+
+    assert not pulled("docker.io/library/nginx@sha256:ab", "docker.io/library/import-2027-01-09@sha256:ab")
+    assert pulled("private.example.org/nginx:1")
+
+
 def test_the_pulling_pod_runs_nothing_and_serves_nobody():
     made = puller(Pull("w2", pod(), pod()["spec"]["containers"]), with_resources=False)
     (container,) = made["spec"]["containers"]
