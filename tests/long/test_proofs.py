@@ -93,8 +93,10 @@ def test_a_killed_sandbox_leaves_nothing(cluster):
     wait_for("the sandbox's API server", lambda: CP1.has_process("token-auth-file=/proc"), seconds=120, pause=0.1)
     CP1.run("systemctl", "kill", "--kill-whom=main", "--signal=KILL", "killed-proof")
     wait_for("its end", lambda: not CP1.has_process("name=sandbox|[t]oken-auth-file=/proc"), seconds=10)
-    shop.assert_nothing_is_left()
+    # etcd's image stays mounted until its next use, and has no data.
+    assert "quorum.kubeadm.sandbox" not in CP1.read("/proc/mounts")
     assert prove("")["outcome"] == "proven"
+    shop.assert_nothing_is_left()
 
 
 def test_a_flag_that_the_next_version_refuses_stops_the_upgrade(cluster):
