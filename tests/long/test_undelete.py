@@ -38,11 +38,12 @@ def test_a_namespace_comes_back_with_its_data(cluster):
 
     measured = {**apply.MEASURED, "measured_ca_certificate": CP1.read("/etc/kubernetes/pki/ca.crt")}
     cluster.run(MEASURE, step="start", **measured)
-    run = cluster.run("undelete", "-vvv", undelete="shop").says("bind +PersistentVolumeClaim data-stock-0: to its volume shop-stock")
+    verbose = ("ansible-playbook", "quorum.kubeadm.undelete", "-i", cluster.inventory.path, "-vvv", "-e", "undelete=shop")
+    run = cluster.start_command("undelete", *verbose).succeeds().says("bind +PersistentVolumeClaim data-stock-0: to its volume shop-stock")
     totals = checks.totals(cluster.run(MEASURE, step="stop", **measured))
     assert [(one.reads.failed, one.writes.failed, one.service.failed) for one in totals] == [(0, 0, 0)]
     shop.assert_works()
-    assert shop.PASSWORD not in run.output
+    assert shop.PASSWORD not in run.output and client.get("secret/db", IN_SHOP)["data"]["password"] not in run.output
     assert client.names("jobs", IN_SHOP) == []
     assert client.get("service/stock", IN_SHOP)["spec"]["clusterIP"] == address
     assert "token" in client.get("secret/clerk-token", IN_SHOP)["data"]

@@ -25,7 +25,7 @@ def apply(text):
 
 def create():
     """The basket owns a ConfigMap, as an operator's custom resource would."""
-    if "shop" in client.names("namespaces"):
+    if "migrate" in client.names("jobs", IN_SHOP):
         return
     W1.write("/var/lib/shop/rows", STOCK)
     apply(MANIFESTS)
