@@ -42,12 +42,12 @@ def calls(directory, network, **own):
 
 @pytest.mark.parametrize("own", [{}, {"calico_address_detection": "interface=eth1"}])
 def test_calico_is_compared_with_what_the_role_applies_and_gets_its_pings_before_the_wait(tmp_path, own):
-    (_, images), (_, compared), (_, applied), (_, pings), (last, wait) = calls(tmp_path, "calico", **own)
+    (_unused, images), (_unused, compared), (_unused, applied), (_unused, pings), (last, wait) = calls(tmp_path, "calico", **own)
     assert compared["definitions"] == applied["definitions"] != []
     assert images["definitions"] == [one for one in applied["definitions"] if one["kind"] != "CustomResourceDefinition"]
     assert pings["ping_budgets"] and (last, wait["workloads"]) == ("wait_for_cluster", WORKLOADS)
 
 
 def test_other_manifests_are_compared_with_what_the_role_applies(tmp_path):
-    (_, compared), (_, applied), _wait = calls(tmp_path, "manifests")
+    (_unused, compared), (_unused, applied), _wait = calls(tmp_path, "manifests")
     assert compared["definitions"] == applied["definitions"] != []

@@ -36,8 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encrypt
     layout,
     mark,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import configuration
-from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import socket_of as socket_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import configuration, socket_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import DIRECTORY

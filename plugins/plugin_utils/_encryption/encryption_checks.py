@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encrypt
     mark,
     readers,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import socket_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import commands_to_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -60,7 +61,7 @@ def _is_known(provider: Provider, situation: Situation) -> bool:
     """Whether the run has what decrypts. Objects name their key, so the inventory must not use that name for another."""
     inputs = situation.inputs
     if provider["kind"] == KMS:
-        return encryption.socket_of(provider) == inputs.encryption_kms_socket
+        return socket_of(provider) == inputs.encryption_kms_socket
     marks = {key["name"]: mark(key["name"], key["secret"]) for key in inputs.encryption_keys}
     is_held = (provider["name"], provider["mark"]) in encryption.known_keys(situation)
     return provider["kind"] == IDENTITY or (is_held and marks.get(provider["name"], provider["mark"]) == provider["mark"])
@@ -81,7 +82,7 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
     stop = f"to turn encryption off, also set {PROVIDER}: {IDENTITY}, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
         if one["kind"] == KMS:
-            socket = encryption.socket_of(one) or one["name"]
+            socket = socket_of(one) or one["name"]
             yield Problem(SOCKET, f"is not {socket}, with which objects in etcd are encrypted", f"write it; {stop}")
         elif one["name"] in names:
             other = f"has another secret for {one['name']} than the one with which objects in etcd are encrypted"

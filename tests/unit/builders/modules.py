@@ -33,7 +33,7 @@ def module_runner(capsys: pytest.CaptureFixture[str]) -> RunModule:
     """Return what runs a module's main() with arguments and returns what it prints. A step is named as `module.step`."""
 
     def run(name: str, /, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
-        name, _, step = name.partition(".")
+        name, _unused, step = name.partition(".")
         module = importlib.import_module(f"ansible_collections.quorum.kubeadm.plugins.modules.{name}")
         if step:
             own = {key: value for key, value in arguments.items() if not key.startswith("_ansible_")}

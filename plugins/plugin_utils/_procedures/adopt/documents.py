@@ -12,13 +12,13 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_keys import socket_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import CONTROL_PLANE_LABEL, remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, PATCHES, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents, kubeadm_patches
@@ -105,7 +105,7 @@ def _encryption(host: str, facts: Facts, description: Description) -> None:
     except (AttributeError, IndexError, KeyError, StopIteration, TypeError, ValueError):
         raise RefusedAdoption(Problem(host, f"{encryption_at_rest.FILE} is not the JSON that the collection writes", "restore it from a backup")) from None
     keys = [key for entry in resources for provider in entry["providers"] for settings in provider.values() for key in (settings or {}).get("keys", [])]
-    sockets = [encryption.socket_of(one) for providers in layout.values() for one in providers if one["kind"] == encryption_at_rest.KMS]
+    sockets = [socket_of(one) for providers in layout.values() for one in providers if one["kind"] == encryption_at_rest.KMS]
     # Generated keys stay on the control planes, and a file without any key is the first step to one.
     if sockets or (keys and not writer["name"].startswith(encryption_at_rest.GENERATED)):
         description.set(

@@ -71,7 +71,7 @@ def check_words(situation: Situation) -> Iterator[Problem]:
             elif RESERVED.fullmatch(name):
                 yield Problem(f"-e {word}", f"{name} is reserved for the cluster itself", f"write another name; -e {ROLE}=cluster-admin allows everything")
     days, file = _word(situation, DAYS), _word(situation, FILE)
-    if type(days) is not int or not 1 <= days <= LONGEST:
+    if isinstance(days, bool) or not isinstance(days, int) or not 1 <= days <= LONGEST:
         yield Problem(f"-e {DAYS}", f"is {days!r}", f"write a number of days from 1 to {LONGEST}")
     # Ansible's modules would replace a variable of the environment, and so write another file than the one that was checked.
     if not isinstance(file, str) or "$" in file or not file.isprintable():

@@ -39,7 +39,7 @@ def lines(records):
     return "".join(json.dumps(one) + "\n" for one in records)
 
 
-def results(alarms=QUIET, without=""):
+def results(alarms=QUIET, without=""):  # pylint: disable=dangerous-default-value
     return [{"client": {}}, {"records": lines(one for one in SEEN["pod"] if one[0] != without)}, {"false_alarms": alarms}]
 
 

@@ -281,7 +281,7 @@ def test_a_message_and_a_warning_of_the_plan_name_their_host_once(terminal):
 @pytest.mark.parametrize("module", ["_plan:admission", "_admission_rules", "apply_manifests", "_addons", "_drill_access"])
 @pytest.mark.parametrize("once", [True, False])
 def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
-    action, _, step = f"quorum.kubeadm.{module}".partition(":")
+    action, _unused, step = f"quorum.kubeadm.{module}".partition(":")
     task = task_of(SimpleNamespace(name="Ask", action=action, args={"step": step}, resolved_action="quorum.kubeadm._host_module", run_once=once))
     terminal.ended(Outcome("w1", task, result={"warnings": ["Deployment shop/web: evicted pods may not be replaced."]}, delegate="cp1"), 1)
     terminal.ended(failure("w1", task, "timed out", "unreachable", ignored=True, delegate="cp1"), 1)

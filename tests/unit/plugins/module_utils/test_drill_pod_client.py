@@ -95,7 +95,7 @@ def test_no_connection_comes_from_the_port_of_an_earlier_one(monkeypatch, stream
             job = dict.fromkeys(("ca_certificate", "namespace", "object", "dns_name", "token"), "x")
             job.update(address=address, port=port, server_name=None, timeout=2, after=0, servers={"service": (address, port)})
             own = client.PodClient(job, io.StringIO())
-            for _ in range(2000):
+            for _unused in range(2000):
                 await own.request(stream)
 
     for begin in (1000, 1080):

@@ -14,12 +14,12 @@ REPORTER = {**BALANCED, "cluster_balancer_check": "reporter"}
 LISTENER = {"port": 16445, "process": "api-health", "address": "0.0.0.0"}
 
 
-def rebooting(inputs=REPORTER, reporting=CONTROL_PLANES, **differs):
+def rebooting(inputs=REPORTER, reporting=CONTROL_PLANES, **differs):  # pylint: disable=dangerous-default-value
     found = {host: {**node, "listening": [LISTENER] if host in reporting else []} for host, node in living().items()}
     return plan(**{"procedure": "reboot", "found": found, "cluster": cluster(), "inputs": inputs, **differs})
 
 
-def found_with(listener=LISTENER, asked=(), **differs):
+def found_with(listener=LISTENER, asked=(), **differs):  # pylint: disable=dangerous-default-value
     return {
         host: {**node, "listening": [listener] if listener and host in CONTROL_PLANES else [], "own_proxies": [], "reporter_asked": host in asked, **differs}
         for host, node in living().items()

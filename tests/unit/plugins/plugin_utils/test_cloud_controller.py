@@ -164,7 +164,7 @@ def test_provider_ids_are_read_only_in_a_cloud(variables, asked):
     assert has_cloud(variables) is asked
 
 
-def causes(state, silent=(), inputs=NAMED):
+def causes(state, silent=(), inputs=NAMED):  # pylint: disable=dangerous-default-value
     asked = request(inputs=inputs, hosts=IDS, procedure="repair", **{**state, "found": {**state["found"], **dict.fromkeys(silent)}})
     asked = replace(asked, silent=dict.fromkeys(silent, "No route to host"))
     return [one for one in diagnose(of_situation(look(asked, read_inputs(asked.variables)))) if one.kind != "silent"]

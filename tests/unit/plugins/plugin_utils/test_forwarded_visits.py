@@ -15,7 +15,7 @@ from builders.forwarded_ports import ADDRESSES, OWN, PORTS, WEB, forwarding_alre
 ONE_NODE = {PORTS: [{"port": 80, "target_port": 30081, "nodes": "w2"}]}
 
 
-def forwarders(procedure, inputs=WEB, cluster=CLUSTER, applied=WEB, **more):
+def forwarders(procedure, inputs=WEB, cluster=CLUSTER, applied=WEB, **more):  # pylint: disable=dangerous-default-value
     made = plan(inputs=inputs, found=forwarding_already(applied), cluster=cluster, procedure=procedure, **more)
     return {host: tuple(visit["forwarders"]) for host, visit in made["visits"].items() if "forwarders" in visit}
 

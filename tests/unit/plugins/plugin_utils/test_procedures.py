@@ -116,6 +116,6 @@ def test_a_word_that_does_not_belong_is_refused(procedure: Any, word: str, refus
 @pytest.mark.parametrize("name", ["look", "support_archive"])
 def test_sudo_is_decided_in_a_play_of_its_own(name):
     """add_host puts the hosts outside --limit among those of its play, where the plan would miss their facts."""
-    first, *_ = plays_of(f"{name}.yml")
+    first, *_unused = plays_of(f"{name}.yml")
     assert ["ansible.builtin.add_host" in task for task in first["tasks"]] == [True]
     assert first["name"] == plays_of("look.yml")[-1]["name"]
