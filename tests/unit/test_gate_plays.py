@@ -27,8 +27,8 @@ sent=$(grep -aoE "module_fqn='[a-z_.]+'|step=..[a-z_]+\"|\"state\": \"[a-z]+\"" 
 grep -aoE '"(script|failed|step|_raw_params)": "[^"]*"' sent.$$ >> arguments
 rm sent.$$
 [ -n "$sent" ] || exit 0
-echo "$sent" >> calls
-answer=answer.$sent.$(grep -cx "$sent" calls)
+# Two hosts that call at once must not get the same number.
+answer=answer.$sent.$({ flock 3; echo "$sent" >&3; grep -cx "$sent" calls; } 3>> calls)
 [ -e "$answer" ] || answer=answer
 [ -s "$answer" ] || exit 255
 cat "$answer"
