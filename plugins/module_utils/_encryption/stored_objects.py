@@ -97,8 +97,13 @@ def _reads(provider: Provider, value: bytes) -> bool:
     return any(value.startswith(ENCRYPTED + f"{provider['kind']}:{version}:{provider['name']}:".encode()) for version in versions)
 
 
+def encrypted_with(value: bytes) -> tuple[str, ...]:
+    """Return the provider and the key's name with which an encrypted value begins."""
+    return tuple(part.decode(errors="replace") for part in value.split(b":", 5)[2:5:2])
+
+
 def _stored_with(value: bytes) -> str:
-    return " ".join(part.decode(errors="replace") for part in value.split(b":", 5)[2:5:2]) if value.startswith(ENCRYPTED) else IDENTITY
+    return " ".join(encrypted_with(value)) if value.startswith(ENCRYPTED) else IDENTITY
 
 
 def resource_at(path: str) -> str | None:

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import read_authority
 
@@ -42,6 +43,13 @@ def read(external: Mapping[str, Any], root: Path, timeout: float = 3.0) -> Exter
         return ExternalEtcd(members=etcd.read_members(ask, endpoints), problem=None)
     except (etcd.EtcdError, OSError) as error:
         return ExternalEtcd(members=[], problem=str(error))
+
+
+def healthy_member(root: Path, timeout: float) -> tuple[ssl.SSLContext, str]:
+    """Return how a control plane reaches its etcd, external or not. A member that has lost the others would give its old data."""
+    elsewhere = read_external(root)
+    context, urls = (client(elsewhere, root), elsewhere["endpoints"]) if elsewhere else (etcd.client(root), etcd.local_endpoints(root))
+    return context, etcd.first_healthy(etcd.asker_with(context, timeout), urls)
 
 
 def fetch_snapshot(external: Mapping[str, Any], path: Path, timeout: float, root: Path) -> etcd_snapshot.Written:

@@ -15,7 +15,6 @@ import logging
 import shutil
 import signal
 import socket
-import ssl
 import subprocess
 from datetime import datetime, timedelta, timezone
 from functools import partial
@@ -35,7 +34,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError, parse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_lock, external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_reading import cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
@@ -83,13 +81,6 @@ def encrypting(path: Path, recipients: Sequence[str]) -> Iterator[IO[bytes]]:
         raise Refused(error.decode(errors="replace").partition("\n")[0] or f"age ended with status {age.returncode}")
 
 
-def _healthy_member(root: Path) -> tuple[ssl.SSLContext, str]:
-    """The old data of a member that has lost the others must not become the newest archive."""
-    elsewhere = read_external(root)
-    context, urls = (external.client(elsewhere, root), elsewhere["endpoints"]) if elsewhere else (etcd.client(root), etcd.local_endpoints(root))
-    return context, etcd.first_healthy(etcd.asker_with(context, ETCD_ANSWER), urls)
-
-
 def require_configuration(found: Mapping[str, Any]) -> None:
     """A cluster works without it, so its archives would replace all that can be restored."""
     with contextlib.suppress(YamlError):
@@ -100,7 +91,7 @@ def require_configuration(found: Mapping[str, Any]) -> None:
 
 def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> archive.Description:
     database = path.with_name("etcd.db")
-    context, url = _healthy_member(root)
+    context, url = external.healthy_member(root, ETCD_ANSWER)
     with etcd_lock.turn(context, url):
         taken = _now()
         written = etcd.patiently(lambda: etcd_snapshot.fetch(url, database, context, copies=2))
@@ -168,7 +159,7 @@ def upload(settings: Mapping[str, Any], root: Path, since: str = "") -> dict[str
         raise Refused(problem)
     file = root / status.DIRECTORY / "staging/archive"
     shutil.rmtree(file.parent, ignore_errors=True)
-    context, url = _healthy_member(root)
+    context, url = external.healthy_member(root, ETCD_ANSWER)
     ids = short_hash(own.ca_hash), short_id(etcd.asker_with(context, ETCD_ANSWER)(f"{url}/v3/maintenance/status", {})["header"]["cluster_id"])
     former = shared_keys.history(shared_keys.read(root))["certificates"]
     with etcd_lock.turn(context, url, LOCK, etcd_lock.PATIENCE + TRANSFER):

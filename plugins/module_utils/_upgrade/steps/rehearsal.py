@@ -22,7 +22,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import ModuleStep
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.resources import resources
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS, compare, described, render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
@@ -48,10 +47,8 @@ def next_manifests(params: Mapping[str, Any]) -> Manifests:
 
 
 def _fetch(path: Path) -> None:
-    elsewhere = read_external(ROOT)
-    context, urls = (external.client(elsewhere, ROOT), elsewhere["endpoints"]) if elsewhere else (etcd.client(ROOT), etcd.local_endpoints(ROOT))
     try:
-        url = etcd.first_healthy(etcd.asker_with(context, 15), urls)
+        context, url = external.healthy_member(ROOT, 15)
         etcd.patiently(lambda: fetch(url, path, context, room=lambda _directory, size, _copies: require_memory(needed_for(size))))
     except (etcd.EtcdError, SnapshotError) as error:
         raise Unavailable(f"etcd gives no snapshot: {error}") from None

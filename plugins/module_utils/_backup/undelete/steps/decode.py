@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.undelete.se
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import ModuleStep
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.admission.dry_run import Api, local_transport, path_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.stored_objects import ENCRYPTED, prefix_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.stored_objects import ENCRYPTED, encrypted_with, prefix_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 
 # More objects of one collection are listed, and not read one by one.
@@ -50,7 +50,7 @@ class Decoded(TypedDict):
 def served(values: Mapping[str, bytes], texts: Sequence[str]) -> tuple[list[Pair], dict[str, str]]:
     """texts: the files of an archive that may have keys."""
     manifests, prefix = Manifests.current(), prefix_of(Path("/"))
-    needed = {tuple(part.decode(errors="replace") for part in value.split(b":", 5)[2:5:2]) for value in values.values() if value.startswith(ENCRYPTED)}
+    needed = {encrypted_with(value) for value in values.values() if value.startswith(ENCRYPTED)}
     encryption = keys.reading(sorted(needed), [*texts, *keys.on_node(manifests.api_server)])
     sizes = {name_at(path): len(value) for path, value in values.items()}
     with sandbox(manifests, 2 * sum(sizes.values())) as box, box.serving(encryption, ((f"{prefix}/{path}", value) for path, value in values.items())) as send:
