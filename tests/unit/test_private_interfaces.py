@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The private interfaces of ansible-core that docs/design/private-interfaces.md lists, in real runs; also on a copy of Ansible that has lost one."""
+"""The private interfaces of ansible-core that docs/design/speed.md describes, in real runs; also on a copy of Ansible that has lost one."""
 
 from __future__ import annotations
 
