@@ -237,7 +237,7 @@ releases:
     changes:
       minor_changes:
       - Modules keep their compiled code in ``/run/quorum.kubeadm.bytecode`` on each
-        host, also in check mode. ``docs/design/bytecode-cache.md`` says how to turn
+        host, also in check mode. ``docs/design/speed.md`` says how to turn
         that off.
       - node_maintenance - ``node_maintenance_patience`` applies to all proxies at
         once, instead of to one after the other.
@@ -1659,7 +1659,7 @@ releases:
         own daemons from needrestart, and their packages from unattended-upgrades.
         HAProxy and keepalived therefore no longer get unattended security updates.
         Install those with ``reboot -e reboot_update=yes``, and yourself on proxies
-        that are not nodes. See ``docs/operations/system-updates.md``.'
+        that are not nodes. See ``docs/operations/reboot.md``.'
       minor_changes:
       - Many messages about inputs and machines are reworded, and so are the descriptions
         of inputs and module options.
@@ -1742,7 +1742,7 @@ releases:
         from a guide's keepalived and HAProxy.
       - The playbooks work on kubeadm clusters that were built by other means, with
         programs outside packages, another ``certificatesDir``, any pod network, and
-        no kube-proxy. See ``docs/configuration/existing-clusters.md``.
+        no kube-proxy. See ``docs/operations/adopt.md``.
       minor_changes:
       - The endpoint type ``none`` describes an existing cluster without ``controlPlaneEndpoint``.
         An existing endpoint may be an IP address, or have no port.

@@ -1,5 +1,5 @@
 ---
-# Fetches everything that the inventory needs into cluster_bundle_path, and contacts no host: docs/install/bundle.md.
+# Fetches everything that the inventory needs into cluster_bundle_path, and contacts no host: docs/install/offline.md.
 - name: Make the bundle
   hosts: "{{ lookup('quorum.kubeadm._cluster_hosts') }}"
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# Brings a living cluster to the settings that the inventory describes, one node after the other: docs/operations/reconfigure.md.
+# Brings a living cluster to the settings that the inventory describes, one node after the other: docs/operations/apply.md#reconfigure-a-running-cluster.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

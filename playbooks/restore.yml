@@ -1,5 +1,5 @@
 ---
-# Brings a cluster back from a snapshot: docs/operations/backup.md. It takes the steps of site.yml, and starts the first control plane with the snapshot's data.
+# Brings a cluster back from a snapshot: docs/operations/restore.md. It takes the steps of site.yml, and gives the first control plane the snapshot's data.
 - name: Check the inventory, the hosts and the snapshot, and plan the run
   ansible.builtin.import_playbook: site_plan.yml
   vars:

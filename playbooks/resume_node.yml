@@ -1,5 +1,5 @@
 ---
-# Returns the suspended node that --limit names to service: docs/operations/power-off.md.
+# Returns the suspended node that --limit names to service: docs/operations/nodes.md.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

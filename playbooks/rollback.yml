@@ -1,5 +1,5 @@
 ---
-# Takes back an upgrade on trial, or a patch release, one node at a time: docs/operations/rollback.md.
+# Takes back an upgrade on trial, or a patch release, one node at a time: docs/operations/upgrade.md.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Writes versions, the plan, states and logs of all hosts into one file on the controller, without secrets: docs/operations/support-archive.md.
+# Writes versions, the plan, states and logs of all hosts into one file on the controller, without secrets: docs/operations/troubleshooting.md.
 - name: Decide on sudo
   ansible.builtin.import_playbook: sudo.yml
 

@@ -1,5 +1,5 @@
 ---
-# Takes the node that --limit names out of service, until resume_node returns it: docs/operations/power-off.md.
+# Takes the node that --limit names out of service, until resume_node returns it: docs/operations/nodes.md.
 - name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -24,14 +24,18 @@ MEANINGS = {
     "abandon_local_volumes": (NO, "Whether to remove or replace a node although [local volumes](operations/nodes.md) are bound to it."),
     "adopt_to": ("required", "A new directory on the controller for [the inventory](operations/adopt.md)."),
     "bundle_overwrite": (NO, "Whether a push replaces tags that have other content."),
-    "bundle_push": ("none", "A registry, as `HOST[:PORT][/PATH]`, to [push the bundle's images](install/bundle.md#push-the-images) to."),
+    "bundle_push": ("none", "A registry, as `HOST[:PORT][/PATH]`, to [push the bundle's images](install/offline.md#push-the-images) to."),
     "bundle_refresh": (NO, "Whether to ask again for what can change under its name: tags, charts, manifests and packages."),
     "discard_settings": (NO, "Whether to continue although [settings made by hand](configuration/manual-changes.md) are lost."),
     "encryption_rewrite": (NO, "Whether to rewrite the encrypted objects although the inventory's keys are unchanged, as after a KMS has changed its key."),
     "etcd_defragment_above": (f"`{DEFAULT_ABOVE}`", "MiB of unused space above which a member is defragmented."),
     "evict_unmanaged_pods": (NO, "Whether to evict pods without a controller. Nothing recreates them."),
     "fail_jobs": (NO, "Whether to stop a pod although its Job then fails for good."),
-    "ignore_admission": (NO, "Whether failed [dry runs](operations/admission.md) are only warnings. Evicted pods that cannot be replaced then stay down."),
+    "ignore_admission": (
+        NO,
+        "Whether failed [dry runs](operations/applications.md#admission-webhooks-and-policies) are only warnings. "
+        "Evicted pods that cannot be replaced then stay down.",
+    ),
     "keep_old_endpoint": (NO, "Whether to keep [the old endpoint](operations/change-endpoint.md) until a run without this variable."),
     "monitoring_output": ("`monitoring`", "A directory on the controller. The files go into a subdirectory with the cluster's name."),
     "support_archive_output": ("`.`", "A directory on the controller, or a new file that ends in `.tar.gz`."),
@@ -47,16 +51,16 @@ MEANINGS = {
     "rotate": ("none", "What [a new rotation](operations/rotate-ca.md) replaces: `all`, or some of `cluster`, `etcd`, `front_proxy` and `service_account`."),
     "rotate_finish": (NO, "Whether to make the last stage, which distrusts the old authorities and cannot be taken back."),
     "rotate_revert": (NO, "Whether to take the rotation back."),
-    "restart_pods": (NO, "Whether to restart the pods that may [depend on an old authority](operations/ca-dependents.md)."),
+    "restart_pods": (NO, "Whether to restart the pods that may [depend on an old authority](operations/rotate-ca.md#what-depends-on-an-old-ca)."),
     "ignore_changed_answers": (NO, "Whether to go on although clients get other answers with the new settings."),
     "ignore_dependents": (NO, "Whether to distrust the old authorities although something is seen to depend on them."),
     "repair": ("none", "The name of the cluster, to confirm that [the remedies](operations/repair.md) are applied."),
-    "repair_archive": ("the newest", "The archive on the controller that has [a lost key](operations/repair-files.md#if-no-peer-has-a-shared-key)."),
+    "repair_archive": ("the newest", "The archive on the controller that has [a lost key](operations/repair.md#if-no-peer-has-a-shared-key)."),
     "repair_delete_encrypted_with": ("none", "The lost encryption keys whose objects are deleted, separated by commas. Only with `-e`."),
     "repair_identity": ("none", "The file with the secret key of an uploaded `repair_archive`."),
     "repair_discard_newer": ("`false`", "Whether etcd may continue from `repair_survivor` although a snapshot, an archive or another member has newer data."),
     "repair_gone": ("none", "The hosts with etcd members that will never start again, separated by commas."),
-    "repair_is_off": ("none", "The [dead workers](operations/repair-workers.md) that you know to be off, separated by commas. Only with `-e`."),
+    "repair_is_off": ("none", "The [dead workers](operations/repair.md) that you know to be off, separated by commas. Only with `-e`."),
     "repair_power_off": ("none", "The dead workers to power off with `repair_power_off_command`, separated by commas. Only with `-e`."),
     "repair_power_off_command": ("none", "A command on the controller, as a list of arguments, that returns once the machine `{host}` is off."),
     "repair_survivor": ("none", "The host from whose data etcd continues after its quorum is lost for good."),
@@ -65,7 +69,7 @@ MEANINGS = {
     "restore": (
         "required",
         "An [archive](operations/backup.md) on the controller, or `HOST:/path` of a snapshot. "
-        "For [uploaded archives](operations/remote-backups.md), a URL, a directory or `newest`.",
+        "For [uploaded archives](operations/restore.md), a URL, a directory or `newest`.",
     ),
     "restore_again": (NO, "Whether to begin with the snapshot although an earlier restore has not ended. What was written since is lost."),
     "restore_identity": ("", "The file on the controller with the secret age key. Required for an uploaded archive."),
@@ -128,7 +132,7 @@ Upgrades, trials and rollbacks name their snapshots `before-*` and `during-*`.
 When a host takes the snapshot that begins an upgrade or a trial, it deletes those of earlier upgrades, except:
 
 - those of the new version and of the last one before it, at most two of each name;
-- the `before-` snapshots of the first release of their minor versions, which [lead back](../operations/rollback.md#after-a-finished-upgrade) to the minor
+- the `before-` snapshots of the first release of their minor versions, which [lead back](../operations/upgrade.md#after-a-finished-upgrade) to the minor
   version before;
 - that of an open trial.
 
@@ -192,7 +196,8 @@ def checks_page() -> list[str]:
         "# The checks of `verify`",
         "",
         "[`verify`](../operations/playbooks.md#verify-the-cluster) prints these checks in this order. The first column is also the `name` in",
-        "[the JSON result](../operations/output.md#the-result-as-json). Only a failed check fails the run. A check that cannot run is marked –, like the tests",
+        "[the JSON result](../operations/playbooks.md#the-result-as-json). Only a failed check fails the run.",
+        "A check that cannot run is marked –, like the tests",
         "with pods under `--check`.",
         *table(("Check", "Fails (✗) if", "Warns (!) if", "Applies only if"), [NO_CLUSTER, *(line for lines in JUDGES.values() for line in lines)]),
     ]

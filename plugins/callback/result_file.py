@@ -16,7 +16,7 @@ description:
   - It also has the report of the playbook C(status).
   - The file is written when the run starts, with the status V(running), and again when it ends, also after a failure or Ctrl-C.
   - If the file cannot be written at the start, the run ends before its first task.
-  - It works with every stdout callback. The page C(docs/operations/output.md) describes the keys.
+  - It works with every stdout callback. The page C(docs/operations/playbooks.md#the-result-as-json) describes the keys.
 options:
   result_file:
     description: Path of the file, which is replaced. Without it, or if it is empty, no file is written.

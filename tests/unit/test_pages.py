@@ -64,11 +64,12 @@ def test_the_index_lists_every_page():
 
 
 @pytest.mark.needs("git")
-def test_every_page_that_the_tree_names_exists():
+def test_every_page_and_anchor_that_the_tree_names_exists():
     # One comment cites a page of containerd.
-    command = ["git", "grep", "--no-index", "--exclude-standard", "-IoP", r"(?<![\w/])docs/[\w/.-]+\.md(?! of containerd)"]
-    named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
-    assert [(file, page) for file, page in named if page not in PAGES] == []
+    command = ["git", "grep", "--no-index", "--exclude-standard", "-IoP", r"(?<![\w/])docs/[\w/.-]+\.md(?! of containerd)(#[\w-]+)?"]
+    lines = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
+    named = [(line, *line.partition(":")[2].partition("#")[::2]) for line in lines]
+    assert [line for line, page, anchor in named if page not in PAGES or (anchor and anchor not in heading_anchors(PAGES[page]))] == []
 
 
 def test_the_chinese_readme_has_the_same_commands_links_and_figures():

@@ -128,7 +128,7 @@ STORED = {
         Stored("var/lib/containerd", "images, containers and their environment", "the kubelet's garbage collection", secret=True),
     ),
     "boot": (
-        Stored("run/quorum.kubeadm.bytecode", "[compiled modules](../design/bytecode-cache.md)", "a few MB a version"),
+        Stored("run/quorum.kubeadm.bytecode", "[compiled modules](../design/speed.md#the-bytecode-cache)", "a few MB a version"),
         Stored("run/quorum.kubeadm*.lock run/quorum.kubeadm.listener.* run/quorum.kubeadm.etcdutl run/quorum.kubeadm.rules", "locks and work files"),
         Stored("run/quorum.kubeadm.sandbox run/quorum.kubeadm.kube-apiserver", "mount points of a sandbox, which hold no data"),
         Stored("run/quorum-api-health.asked", "until when the health reporter expects its next check"),

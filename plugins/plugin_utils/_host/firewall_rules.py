@@ -54,7 +54,7 @@ class Place(TypedDict):
 
 
 class PlannedFirewall(TypedDict):
-    """What the firewalls let in; see docs/development/plan.md."""
+    """What the firewalls let in; see _plan/README.md."""
 
     peers: dict[str, list[str]]
     openings: dict[str, list[Opening]]

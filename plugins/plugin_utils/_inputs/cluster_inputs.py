@@ -156,7 +156,7 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     )
     renewal_schedule: str = option(
         "daily",
-        "When a timer on each host renews the certificates that are due, as a systemd calendar expression; see `docs/operations/unattended-renewal.md`. "
+        "When a timer on each host renews the certificates that are due, as a systemd calendar expression; see `docs/operations/certificates.md`. "
         "With `off`, and by default without the CA's key, there is no timer.",
         check=_calendar,
         spelling=_or_off,
@@ -173,7 +173,7 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     snapshot_destination: str = option(
         "",
         "Where the control planes upload an encrypted archive of the cluster on `cluster_snapshot_schedule`: `s3://BUCKET/PREFIX`, or a directory on "
-        "mounted storage; see `docs/operations/remote-backups.md`. Not set: no uploads.",
+        "mounted storage; see `docs/operations/backup.md#upload-backups-to-s3-or-nfs`. Not set: no uploads.",
         check=upload_checks.destination_faults,
         example="s3://backups/production",
     )
@@ -246,7 +246,7 @@ class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs,
     kubeadm_defaults: bool = option(
         False,
         "For a cluster that was built with kubeadm alone: keep kubeadm's defaults where the collection has its own, and let `site` leave the programs of "
-        "its nodes alone; see `docs/configuration/existing-clusters.md`.",
+        "its nodes alone; see `docs/operations/adopt.md`.",
         effective=RECONFIGURED,
     )
     kube_proxy_config: dict[str, Any] = option(
@@ -415,7 +415,7 @@ class HostInputs:
         check=_fields_of("kubeadm_node_config", lambda value: field_faults(value, NODE_CONFIGURATION)),
         effective=RECONFIGURED_NODE,
     )
-    bytecode_cache: bool = option(True, "Whether modules keep their [compiled code](../design/bytecode-cache.md) in `/run` on the host, which shortens runs.")
+    bytecode_cache: bool = option(True, "Whether modules keep their [compiled code](../design/speed.md) in `/run` on the host, which shortens runs.")
 
 
 DEFINITIONS = {PREFIX + definition.name: definition for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}

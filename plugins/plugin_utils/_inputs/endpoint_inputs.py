@@ -106,7 +106,7 @@ class EndpointInputs:
     failover_budget: float = option(
         1.0,
         "Longest acceptable outage of a `vip` endpoint after a single fault, in seconds. Timings that could exceed it are refused; see "
-        "`docs/design/failover-model.md`.",
+        "`docs/design/vip.md#the-failover-model`.",
         check=_budget,
     )
 

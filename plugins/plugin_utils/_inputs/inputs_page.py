@@ -60,7 +60,7 @@ def markdown() -> str:
             "Set them in the inventory, in `group_vars/all/`. Only the [inputs of single hosts](#inputs-of-single-hosts) may differ between hosts.",
             "Any other name that begins with `cluster_` is refused.",
             "[How values are read](../configuration/inventory.md#how-values-are-read) lists the accepted spellings.",
-            "[Change an input](../configuration/changes.md) says how a change reaches an existing cluster.",
+            "[Change an input](../configuration/inventory.md#change-an-input) says how a change reaches an existing cluster.",
             *_table(ClusterInputs),
             *_table(HostInputs),
             "",

@@ -41,16 +41,16 @@ class NodeLossInputs:
     )
     dns_on_every_node: bool = option(
         True,
-        "Whether every node runs CoreDNS and answers its own pods' queries; see `docs/configuration/dns-and-api.md`.",
+        "Whether every node runs CoreDNS and answers its own pods' queries; see `docs/configuration/node-loss.md#dns-on-every-node`.",
         effective=RECONFIGURED,
     )
     pods_use_endpoint: bool = option(
         True,
-        "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/dns-and-api.md`. "
+        "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/node-loss.md`. "
         "Not set: on for a new cluster with a `vip`, unless its pod network is `cilium` or `none`; an existing cluster keeps what it has.",
         effective=RECONFIGURED,
     )
     orderly_shutdown: bool = option(
         True,
-        "Whether a node that shuts down takes its pods out of their Services before they stop; see `docs/configuration/shutdown.md`.",
+        "Whether a node that shuts down takes its pods out of their Services before they stop; see `docs/configuration/node-loss.md#graceful-shutdown`.",
     )

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of a run as a JSON document. docs/operations/output.md describes its keys."""
+"""The result of a run as a JSON document. docs/operations/playbooks.md#the-result-as-json describes its keys."""
 
 from __future__ import annotations
 

@@ -186,7 +186,7 @@ class JoiningMember(TypedDict):
 
 
 class PlannedEtcd(TypedDict):
-    """Where etcd runs, and what a dedicated one needs; see docs/development/plan.md."""
+    """Where etcd runs, and what a dedicated one needs; see README.md."""
 
     stacked: bool
     ours: bool
@@ -216,7 +216,7 @@ class Replacement(TypedDict):
 
 
 class Retention(TypedDict):
-    """How many backups are kept; see docs/development/plan.md."""
+    """How many backups are kept; see README.md."""
 
     archives: int
     snapshots: int
@@ -234,7 +234,7 @@ class Charts(TypedDict):
 
 
 class Plan(TypedDict):
-    """The inputs as they were read, and what follows from them and from what was found; see docs/development/plan.md."""
+    """The inputs as they were read, and what follows from them and from what was found; see README.md."""
 
     inputs: dict[str, Any]
     endpoint: Endpoint

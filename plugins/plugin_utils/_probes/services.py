@@ -159,7 +159,7 @@ def service_lines(found: Services) -> Iterator[str]:
         names = abridged(list(dict.fromkeys(one["service"] for one in rest)), NAMED)
         yield f"And {len(rest)} more, for up to {max(one['seconds'] for one in rest):.1f} s: {names}. The JSON result has all."
     if any("machine_off" in one for one in outages):
-        yield "Requests to a machine that is off fail. cluster_orderly_shutdown removes its endpoints first: see docs/configuration/shutdown.md."
+        yield "Requests to a machine that is off fail. cluster_orderly_shutdown removes its endpoints first: see docs/configuration/node-loss.md."
     if found["unobserved"]:
         yield f"Services were not observed {in_short(found['unobserved'])}."
     if found["removed"]:

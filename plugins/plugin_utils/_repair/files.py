@@ -41,7 +41,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.machine imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.machine import diagnose as machine_causes
 
 LINES = ("No certificate", "The cluster is what", "The endpoint answers")
-PAGE = "docs/operations/repair-files.md"
+PAGE = "docs/operations/repair.md#damaged-manifests-certificates-and-kubeconfigs"
 # The peers whose changes by hand are compared.
 COMPARED = 2
 # Seconds by which kubeadm backdates a certificate.

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refuse a run at its start if ansible-core lacks a private interface that has no fallback. docs/design/private-interfaces.md lists all of them."""
+"""Refuse a run at its start if ansible-core lacks a private interface that has no fallback. See docs/design/speed.md#private-interfaces-of-ansible."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The values of inputs that are not set, where the best one depends on the cluster. See docs/design/defaults.md."""
+"""The values of inputs that are not set, where the best one depends on the cluster. See docs/design/architecture.md#defaults."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The supported minor versions of Kubernetes, one row each. docs/development/new-minor.md describes how to add one."""
+"""The supported minor versions of Kubernetes, one row each. docs/development/releasing.md#add-a-kubernetes-minor-version describes how to add one."""
 
 from __future__ import annotations
 
@@ -150,5 +150,5 @@ ADVICE_FOR_NEW_CLUSTERS = "write a version of " + ", ".join(f"1.{minor}" for min
 def advice_for_unsupported(minor: int) -> str:
     """What to do with a cluster whose minor version is not in the table."""
     if minor > NEWEST:
-        return f"install a release of this collection that supports 1.{minor}, or add that version as docs/development/new-minor.md describes"
+        return f"install a release of this collection that supports 1.{minor}, or add that version as docs/development/releasing.md describes"
     return f"first upgrade the cluster to 1.{OLDEST} with `kubeadm upgrade`, one minor version at a time"

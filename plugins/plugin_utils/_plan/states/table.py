@@ -79,7 +79,7 @@ STATES = (
     ),
     State(
         "A timer's turn",
-        "The [renewal timer](../operations/unattended-renewal.md) of a control plane holds the Lease.",
+        "The [renewal timer](../operations/certificates.md#automatic-renewal) of a control plane holds the Lease.",
         "Wait. If its host is lost, add `-e procedure_takeover=yes`.",
         findings.timers_turn,
         ONE_AT_A_TIME,
@@ -170,7 +170,7 @@ STATES = (
     ),
     State(
         "An upgrade is on trial",
-        "The control planes [emulate the old version](../operations/rollback.md).",
+        "The control planes [emulate the old version](../operations/upgrade.md#try-a-minor-version).",
         "Run `upgrade` or `rollback`.",
         findings.on_trial,
         {
@@ -269,7 +269,7 @@ STATES = (
     ),
     State(
         "A node is suspended",
-        "`suspend_node` has [taken it out of service](../operations/power-off.md#take-one-node-out-of-service).",
+        "`suspend_node` has [taken it out of service](../operations/nodes.md#take-one-node-out-for-a-hardware-repair).",
         "Run `resume_node --limit HOST`. If the machine is gone or was replaced, run `remove_node -e remove=HOST`.",
         findings.suspended,
         {

@@ -58,7 +58,7 @@ def expired(request: Request, snapshot: Snapshot) -> Iterator[Problem]:
     history = snapshot.get("history", KeyHistory(signing={}, certificates={}))
     ends = {name: validity(history["certificates"][pin]).not_after for name, pin in history["signing"].items() if pin in history["certificates"]}
     if over := [f"{AUTHORITIES[name].title} expired on {end:%Y-%m-%d}" for name, end in ends.items() if end <= request.now]:
-        write = "name a newer archive, or restore only its data, with the keys of a control plane: see docs/operations/backup.md, After a rotation"
+        write = "name a newer archive, or restore only its data, with the keys of a control plane: see docs/operations/restore.md#after-a-rotation"
         yield Problem("-e restore", f"in this archive, {listed(over)}", write)
 
 

@@ -263,7 +263,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             only_if="a host has certificates",
         ),
     ],
-    _protections: [Line(PROTECTED, warns="one of the [defaults](../design/defaults.md) is off, or no backup has left the control planes")],
+    _protections: [Line(PROTECTED, warns="one of the [defaults](../design/architecture.md#defaults) is off, or no backup has left the control planes")],
 }
 
 

@@ -29,7 +29,7 @@ class Fault(NamedTuple):
 
 def _choose(facts: Facts, members: Sequence[Seen]) -> str:
     commands = (f"If it is {one.host}, run `{sources.restore_command(facts, sources.of_member(one).place)}`" for one in members)
-    return ". ".join(["decide which host has the data to keep, or restore a snapshot (docs/operations/backup.md)", *commands])
+    return ". ".join(["decide which host has the data to keep, or restore a snapshot (docs/operations/restore.md)", *commands])
 
 
 def _fault(one: Seen, cluster: Sequence[Seen]) -> Fault | None:

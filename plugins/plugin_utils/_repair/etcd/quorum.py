@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.etcd.members import Seen, cause, declared_gone, step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._repair.facts import Facts
 
-RESTORE = "run `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of a backup (docs/operations/backup.md)"
+RESTORE = "run `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of a backup (docs/operations/restore.md)"
 DISCARD = "repair_discard_newer"
 STARTED_ANEW = "it has started a new cluster, of which it is the only member"
 # Errors of SSH that only a running machine causes.

@@ -134,7 +134,7 @@ def test_the_result_of_a_failed_run(trouble):
 
 
 def test_the_manual_describes_every_key(trouble):
-    page = (COLLECTIONS.parent / "docs/operations/output.md").read_text(encoding="utf-8")
+    page = (COLLECTIONS.parent / "docs/operations/playbooks.md").read_text(encoding="utf-8")
     result = trouble[2]
     assert [key for keys in (result, result["hosts"], result["phases"][0], result["errors"][0]) for key in keys if f"`{key}`" not in page] == []
 
