@@ -21,4 +21,4 @@
         # The last play has to be reached, whatever has happened: it lets go of the Lease.
         - name: Warn that the local kubeconfig is outdated
           ansible.builtin.debug:
-            msg: "{{ plan.inputs.fetch_kubeconfig_to }} was not updated; the next run of quorum.kubeadm.site updates it: {{ ansible_failed_result.msg }}"
+            msg: "{{ plan.inputs.fetch_kubeconfig_to }} was not updated; the next run of quorum.kubeadm.apply updates it: {{ ansible_failed_result.msg }}"

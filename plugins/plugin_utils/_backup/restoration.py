@@ -11,10 +11,17 @@ from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_contents import Encrypted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import SUFFIX
+from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.authorities import RETIRED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.shared_keys import KeyHistory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+
+# The advice for a host whose CA is not the snapshot's. Without a record of the rotation, an earlier CA looks like another cluster's.
+OTHER_SNAPSHOT = (
+    "name a snapshot of that cluster in -e restore. If this archive is that cluster's, from before a rotation of its CAs, "
+    f"copy the archive's ca.crt to /{RETIRED} there (docs/operations/restore.md#after-a-rotation)"
+)
 
 
 class Snapshot(TypedDict):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable, Sequence
 
+RUN_APPLY = "run `ansible-playbook quorum.kubeadm.apply`"
 RUN_REPAIR = "run `ansible-playbook quorum.kubeadm.repair`"
 RUN_RECONFIGURE = "run `ansible-playbook quorum.kubeadm.reconfigure`"
 RUN_SITE = "run `ansible-playbook quorum.kubeadm.site`"

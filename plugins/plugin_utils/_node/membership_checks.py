@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import KUBELET_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.maintenance_gate import majority
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import OTHER_SNAPSHOT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import lineage
@@ -46,7 +47,7 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
             of = f"not to {shortened(course.ca_hash)}" if course.ca_hash else "and no control plane of it is in the inventory"
             left = "has begun to join" if host.state == "half_joined" else "belongs to"
             # The wrong archive is more likely than a foreign worker, and the workers may be all that is left of the cluster.
-            first = "name a snapshot of that cluster in -e restore. Only if this snapshot is the right one: " if restoration else ""
+            first = f"{OTHER_SNAPSHOT}. Only if this snapshot is the right one: " if restoration else ""
             yield Problem(
                 host.host,
                 f"{left} another cluster ({shortened(host.ca_hash)}, {of})",
@@ -133,7 +134,7 @@ def check_unfinished(situation: Situation) -> Iterator[Problem]:
 def check_there(situation: Situation) -> Iterator[Problem]:
     silent = [host for host in situation.control_planes if host.found is None]
     if situation.course.initialise and not silent:
-        yield Problem("control_planes", "none of them belongs to a cluster yet", "build one with `ansible-playbook quorum.kubeadm.site`")
+        yield Problem("control_planes", "none of them belongs to a cluster yet", "build one with `ansible-playbook quorum.kubeadm.apply`")
     elif situation.course.initialise:
         # Of the others, check_reached says that.
         told = "reached" in situation.request.procedure.aspects

@@ -392,7 +392,8 @@ def _plan(request: Request) -> Plan:
         summary=[*request.procedure.summary(situation), *_beside_profile(situation), *left_off(situation, protected)],
         closing=list(request.procedure.closing(situation)),
     )
-    forwarded = forwarding(situation)
-    if forwarded and (updated := updated_proxies(forwarded, situation)):
-        forwarded["updated"] = updated
-    return cast(Plan, {**shared, **({"forwarding": forwarded} if forwarded else {}), **request.procedure.planned(situation)})
+    if forwarded := forwarding(situation):
+        shared["forwarding"] = forwarded
+        if updated := updated_proxies(forwarded, situation):
+            forwarded["updated"] = updated
+    return cast(Plan, {**shared, **request.procedure.planned(situation)})

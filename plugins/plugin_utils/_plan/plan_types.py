@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.kubelet_certificates import KubeletCertificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import PlannedEncryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Mover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding.plan import Forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.proxy_timings import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import http_proxy, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.firewall_rules import Place, PlannedFirewall
@@ -300,6 +301,7 @@ class Plan(TypedDict):
     restore: PlannedRestore | None
     change_endpoint: dict[str, Any] | None
     encryption: PlannedEncryption
+    forwarding: NotRequired[Forwarding]
     encrypts_archive: NotRequired[bool]
     records_archive: NotRequired[bool]
     rehearses: NotRequired[str]

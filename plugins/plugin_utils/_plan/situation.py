@@ -15,10 +15,11 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, ProcedureLease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, ProcedureLease, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES, PKI, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_contents, bundle_layout, cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups, split_endpoint
@@ -35,7 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import YES, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import effective_inputs, effective_tags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import effective_inputs, effective_tags, trial_of
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
 ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
@@ -103,6 +104,12 @@ class Situation:
     def lease(self) -> ProcedureLease | None:
         """The Lease of the procedures, where one is at work or was cut short."""
         return self.request.cluster["lease"] if self.request.cluster else None
+
+    @property
+    def run_apply(self) -> str:
+        """The advice for work that `site` does. `apply` does it too, but may be refused during a trial and after an unfinished procedure."""
+        is_unfinished = self.lease and not is_only_borrowed(self.lease)
+        return RUN_SITE if is_unfinished or trial_of(self.request.found) else RUN_APPLY
 
     def seen_by(self, procedure: Procedure) -> Situation:
         """The same hosts and inputs, for the checks of another procedure."""

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import INCOMPLETE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import GRACE, PERIOD
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_REPAIR, RUN_SITE, abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_REPAIR, abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.new_defaults import switches_defaults_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.protection import Protection, off, on, remedy
@@ -161,7 +161,7 @@ def _shutdown_protection(situation: Situation) -> Protection:
     if situation.inputs.orderly_shutdown and not lacking:
         return on(name, "pods leave their Services before a node shuts down")
     obstacle = "cluster_kubelet_config has a shutdownGracePeriod instead" if budget_checks.with_graceful_kubelet(situation) else ""
-    return off(name, f"requests fail while a node shuts down; {remedy(situation, 'orderly_shutdown', obstacle, RUN_SITE)}")
+    return off(name, f"requests fail while a node shuts down; {remedy(situation, 'orderly_shutdown', obstacle, situation.run_apply)}")
 
 
 def _reservation_protection(situation: Situation) -> Protection:

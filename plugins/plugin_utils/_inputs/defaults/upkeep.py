@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.names import short_hash
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_facts import DEFRAGMENT_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.archive_place import snapshot_command, why_no_backup
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, duration, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd import defragmentation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.dedicated import stored_external
@@ -66,7 +66,7 @@ def _timer(situation: Situation, name: str, variable: str, lacking: list[str], t
     if not lacking:
         yield on(name, text)
     elif not request.is_set(variable):
-        yield off(name, f"no timer on {listed(lacking)} yet; {RUN_SITE}")
+        yield off(name, f"no timer on {listed(lacking)} yet; {situation.run_apply}")
 
 
 def _backups(situation: Situation) -> Iterator[Protection]:

@@ -89,7 +89,7 @@ def _connections(facts: Facts, description: Description, vault: Vault) -> tuple[
 
 
 def _hosts(facts: Facts, description: Description, variables: dict[str, dict[str, Any]]) -> str:
-    lines = ["# Written by quorum.kubeadm.adopt. To add a machine, list it here and run `ansible-playbook quorum.kubeadm.site`."]
+    lines = ["# Written by quorum.kubeadm.adopt. To add a machine, list it here and run `ansible-playbook quorum.kubeadm.apply`."]
     if any("container_runtime" in inputs for inputs in description.hosts.values()):
         lines.append("# cluster_container_runtime: existing leaves a host's runtime alone. A new host without it gets containerd from the collection.")
     if not set(description.groups["control_planes"]).isdisjoint(description.groups["workers"]):

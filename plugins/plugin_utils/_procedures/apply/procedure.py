@@ -10,6 +10,7 @@ from dataclasses import replace
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DESPITE_BUDGETS, DRAIN_WORDS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.plan import SKIP_REHEARSAL
 
 APPLY = replace(
     SITE,
@@ -17,6 +18,6 @@ APPLY = replace(
     playbook="quorum.kubeadm.apply",
     # With these, the pods' requests are read, which the plan of `reconfigure` needs.
     aspects=SITE.aspects | {"tolerations"},
-    words=(*SITE.words, *DRAIN_WORDS, DESPITE_BUDGETS, IGNORE_CHANGED_ANSWERS),
-    switches=(*SITE.switches, IGNORE_CHANGED_ANSWERS),
+    words=(*SITE.words, *DRAIN_WORDS, DESPITE_BUDGETS, IGNORE_CHANGED_ANSWERS, SKIP_REHEARSAL),
+    switches=(*SITE.switches, IGNORE_CHANGED_ANSWERS, SKIP_REHEARSAL),
 )

@@ -32,7 +32,7 @@ def _release(situation: Situation) -> str:
 
 def check_monitoring(situation: Situation) -> Iterator[Problem]:
     if not situation.inputs.metrics_networks and "cluster_metrics_networks" not in situation.refused_inputs:
-        write = "write the address of Prometheus, or [pods, nodes] if it runs in the cluster, and run `ansible-playbook quorum.kubeadm.site`"
+        write = f"write the address of Prometheus, or [pods, nodes] if it runs in the cluster, and {situation.run_apply}"
         yield Problem("cluster_metrics_networks", "is not set, so there is nothing to scrape", write)
     if wrong := kubeconfig.unwritable(_directory(situation)):
         yield Problem(f"-e {OUTPUT}", wrong, "write another directory on the controller")
@@ -48,7 +48,7 @@ def check_monitoring(situation: Situation) -> Iterator[Problem]:
 
 def warnings(situation: Situation) -> Iterator[str]:
     if missing := [name for name, host in situation.hosts.items() if host.found and not host.found.get("exposes_metrics")]:
-        yield f"{listed(missing)}: no metrics are exposed yet. Run `ansible-playbook quorum.kubeadm.site`."
+        yield f"{listed(missing)}: no metrics are exposed yet; {situation.run_apply}."
 
 
 def planned(situation: Situation) -> dict[str, Any]:

@@ -80,7 +80,7 @@ def closing(situation: Situation) -> list[str]:
     staying = {host: found for host, found in situation.request.found.items() if host in situation.hosts}
     rotating = rotation.current(staying)
     said = [
-        ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
+        ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.apply` lets {them} join again"),
         ("the rotation is open", rotating, f"{rotation.describe(rotating, staying)[1]}; no machine can join before that" if rotating else ""),
         ("update the API servers", members, "with `ansible-playbook quorum.kubeadm.reconfigure`, unless a new member gets the same address"),
         ("delete from the load balancer", backends, ", ".join(backends)),

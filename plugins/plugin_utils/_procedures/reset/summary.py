@@ -17,7 +17,7 @@ def closing(situation: Situation) -> list[str]:
     left = [host.host for host in situation.hosts.values() if not host.in_run]
     rows = [
         (["kept"], kept),
-        (["rebuild it with"], "ansible-playbook quorum.kubeadm.site"),
+        (["rebuild it with"], "ansible-playbook quorum.kubeadm.apply"),
         (["keep switched off"] if left else [], f"{', '.join(left)}, which this run excluded. To clean it later, run this again with --limit"),
         (["no longer valid"] if inputs.fetch_kubeconfig_to else [], inputs.fetch_kubeconfig_to),
     ]

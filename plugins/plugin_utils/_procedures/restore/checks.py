@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.restored_node import DATABASE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.restoration import OTHER_SNAPSHOT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_hosts import endpoint_hosts, floating_hosts
@@ -58,7 +59,7 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(hosts),
             f"{verb(hosts, 'belongs', 'belong')} to another cluster ({shortened(ca_hash)}), not to the snapshot's ({shortened(snapshot['ca_hash'])})",
-            "name a snapshot of that cluster in -e restore; if that cluster is no longer needed, run `kubeadm reset` on its hosts instead",
+            f"{OTHER_SNAPSHOT}. If that cluster is no longer needed, run `kubeadm reset` on its hosts instead",
         )
     name = situation.inputs.name
     if restoration.restored and not others:
@@ -76,7 +77,7 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
             "-e restore_over",
             f"is needed, because an API server is ready on {listed(restoration.serving)}. A restore would discard everything written since the snapshot",
             f"to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over={name}` with the same options.\n"
-            "  To replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
+            f"  To replace only a lost control plane, {situation.run_apply} instead",
         )
     excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
     if excluded:

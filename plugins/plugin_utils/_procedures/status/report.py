@@ -10,9 +10,9 @@ from textwrap import shorten
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import SUSPENDED
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status import service, upkeep
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_APPLY, RUN_VERIFY, Level, Row, named
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Level, Row, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _trial

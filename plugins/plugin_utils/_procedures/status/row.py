@@ -14,7 +14,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 Level = Literal["fine", "unknown", "warning", "attention"]
 SHOWN_NAMES = 4
-RUN_APPLY = "run `ansible-playbook quorum.kubeadm.apply`"
 RUN_VERIFY = "run `ansible-playbook quorum.kubeadm.verify`"
 
 

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_certificates import is_due, is_urgent, time_left
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS, OFF_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_APPLY, RUN_VERIFY, Row, counted, named
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, counted, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _proofs, _snapshots, last_proven
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence, _is_member

@@ -229,7 +229,13 @@ def calico_problem(situation: Situation, version: str) -> Problem | None:
     if not (there and oldest and there[:2] < oldest):
         return None
     is_ours = situation.inputs.pod_network == "calico"
-    how = "by `ansible-playbook quorum.kubeadm.site` with the old cluster_kubernetes_version" if is_ours else "in the way that you installed it"
+    if not is_ours:
+        how = "in the way that you installed it"
+    elif situation.calico_manifest:
+        # `apply` does not raise a manifest of the user's own before an upgrade.
+        how = "in cluster_calico_manifest, and run `ansible-playbook quorum.kubeadm.apply` with the old cluster_kubernetes_version"
+    else:
+        how = "in the inventory, and run `ansible-playbook quorum.kubeadm.apply`, which installs it before the upgrade"
     return Problem(
         "cluster_calico_version" if is_ours else "the pod network",
         f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {version}",

@@ -270,7 +270,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
 def verify(evidence: Evidence) -> list[Check]:
     """All checks that make sense for this cluster, in the order a person would look."""
     if evidence.found and all(found["state"] == "clean" for found in evidence.found.values()) and len(evidence.found) >= len(evidence.plan["nodes"]):
-        return [Check(NO_CLUSTER.name, False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
+        return [Check(NO_CLUSTER.name, False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.apply`")]
     return [check for judge in JUDGES for check in judge(evidence)]
 
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, situation_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply import outline, route
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.plan_action import as_stage
 from builders.cluster_plan import ADDRESSES, CONTROL_PLANES, LEASE, WORKERS, at, node, request
@@ -149,6 +149,35 @@ def test_a_calico_that_the_upgrade_needs_comes_first():
     there = existing(OLD)
     there["cluster"]["addons"]["calico-node"] = "quay.io/calico/node:v3.30.0"
     assert work(there) == ["first_site", *ROLLING]
+
+
+@pytest.mark.parametrize(
+    ("inputs", "advice"),
+    [
+        ({"cluster_calico_version": "3.31.7"}, "in the inventory, and run `ansible-playbook quorum.kubeadm.apply`, which installs it before the upgrade"),
+        ({"cluster_calico_manifest": "https://example.org/calico.yaml"}, "quorum.kubeadm.apply` with the old cluster_kubernetes_version"),
+    ],
+)
+def test_a_calico_that_the_inventory_keeps_too_old_is_refused_with_advice_that_works(inputs, advice):
+    there = existing(OLD)
+    there["cluster"]["addons"]["calico-node"] = "quay.io/calico/node:v3.31.7"
+    with pytest.raises(RefusedPlan, match=f"raise it to 3.32 first, .*{advice}"):
+        work(there, inputs)
+
+
+@pytest.mark.parametrize("words", [{}, {"skip_rehearsal": "yes"}])
+def test_the_rehearsal_can_be_skipped(words):
+    first(existing(OLD), words=words, said=frozenset(words))
+    upgrade = as_stage(request(procedure="upgrade", words=words, said=frozenset(words), **existing(OLD)), "")
+    assert ("rehearses" in make_plan(upgrade)) == (not words)
+
+
+@pytest.mark.parametrize(("lease", "on_trial", "advised"), [(None, False, "apply"), ("reboot", False, "site"), (None, True, "site")])
+def test_messages_advise_apply_only_where_it_may_begin(lease, on_trial, advised):
+    there = existing(lease=lease)
+    if on_trial:
+        there["found"]["cp1"]["trial"] = {"kube-apiserver": {"old": OLD, "new": NEW}}
+    assert situation_of(request(**there))[0].run_apply == f"run `ansible-playbook quorum.kubeadm.{advised}`"
 
 
 def test_another_interrupted_procedure_is_refused_with_its_command():

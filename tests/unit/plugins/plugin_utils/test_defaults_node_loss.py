@@ -269,6 +269,6 @@ def test_what_an_existing_cluster_lacks_is_named_with_what_turns_it_on():
     lacking = off(existing("verify"))
     for name in ("fast node failure detection", "DNS on every node", "reserved resources", "verified kubelets"):
         assert lacking[name].endswith("run `ansible-playbook quorum.kubeadm.reconfigure`")
-    assert lacking["orderly shutdown"].endswith("run `ansible-playbook quorum.kubeadm.site`")
+    assert lacking["orderly shutdown"].endswith("run `ansible-playbook quorum.kubeadm.apply`")
     assert "cluster_pods_use_endpoint: true" in lacking["pods use the endpoint"]
     assert "remove cluster_dns_on_every_node" in off(existing("verify", inputs={"cluster_dns_on_every_node": False}))["DNS on every node"]

@@ -69,7 +69,7 @@ def test_a_worker_changes_nothing_for_the_endpoint() -> None:
     assert made["todo"] == ["w2"] and not made["endpoint_changes"] and len(made["summary"]) == 1
     assert made["closing"] == [
         "Done: w2 left the cluster kubernetes.",
-        "  delete from the inventory  w2, or the next `ansible-playbook quorum.kubeadm.site` lets it join again",
+        "  delete from the inventory  w2, or the next `ansible-playbook quorum.kubeadm.apply` lets it join again",
         "  kept on w2                 containerd with its images, the programs of Kubernetes",
         "  moved, if there were any   snapshots, the audit log and backups, to /var/lib/quorum.kubeadm/removed-nodes on cp1",
     ]
@@ -381,7 +381,7 @@ def test_the_whole_cluster_goes_where_its_name_is_said() -> None:
     assert made["closing"] == [
         "Done: the cluster kubernetes is off cp1, cp2, cp3, w1, w2, w3.",
         "  kept             containerd with its images, the programs of Kubernetes, logs in /var/log/pods, snapshots of etcd",
-        "  rebuild it with  ansible-playbook quorum.kubeadm.site",
+        "  rebuild it with  ansible-playbook quorum.kubeadm.apply",
         "  no longer valid  /home/me/kubeconfig",
     ]
 

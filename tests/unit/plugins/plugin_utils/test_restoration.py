@@ -71,7 +71,7 @@ def test_a_cluster_that_lives_is_replaced_only_by_its_name() -> None:
     problem = (
         "- -e restore_over: is needed, because an API server is ready on cp1, cp2 and cp3. A restore would discard everything written since the snapshot; "
         "to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over=kubernetes` with the same options.\n"
-        "  To replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
+        "  To replace only a lost control plane, run `ansible-playbook quorum.kubeadm.apply` instead"
     )
     assert refused(living(), cluster=CLUSTER) == problem.splitlines()
     assert refused(living(), cluster=CLUSTER, words={"restore_over": "yes"}) == problem.splitlines()
@@ -197,8 +197,10 @@ def test_a_snapshot_of_another_cluster_is_refused() -> None:
     problems = refused({**DEAD, **WORKING}, other)
     assert len(problems) == 1 and "w1, w2 and w3: each belongs to another cluster (CA sha256:aaaa" in problems[0]
     assert "); name a snapshot of that cluster in -e restore" in problems[0]
+    rotated = "from before a rotation of its CAs, copy the archive's ca.crt to /etc/kubernetes/pki/retired-cas.crt there"
+    assert rotated in problems[0]
     problems = refused({**living(), **{host: node(host) for host in WORKERS}}, other, cluster=CLUSTER)
-    assert problems[0].startswith("- cp1, cp2 and cp3: belong to another cluster (CA sha256:aaaa")
+    assert problems[0].startswith("- cp1, cp2 and cp3: belong to another cluster (CA sha256:aaaa") and rotated in problems[0]
 
 
 def test_what_is_no_snapshot_is_refused() -> None:
