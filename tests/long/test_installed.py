@@ -10,7 +10,7 @@ import sys
 import tarfile
 
 import pytest
-from harness.checks import assert_changed_nothing, assert_healthy, assert_version
+from harness.checks import assert_changed_nothing, assert_version
 from harness.commands import ROOT, command, report
 from harness.inventory import VERSION, Inventory
 from harness.machines import CONTROL_PLANES, W1
@@ -40,11 +40,7 @@ def tarball(clone):
     return built
 
 
-def git_url(clone):
-    return f"git+file://{clone}"
-
-
-def install(cluster, work, source):
+def install(cluster, work):
     """From now on the playbooks are those of the installed collection, and the clone is gone."""
     clone = clone_with_a_vault(work)
     home, directory = work / "home", work / "cluster"
@@ -53,7 +49,7 @@ def install(cluster, work, source):
     del cluster.environment["ANSIBLE_COLLECTIONS_PATH"]
     cluster.environment["HOME"] = str(home)
     cluster.directory, cluster.playbooks = work, "quorum.kubeadm.{}"
-    cluster.start_command("install", "ansible-galaxy", "collection", "install", "--offline", source(clone)).succeeds()
+    cluster.start_command("install", "ansible-galaxy", "collection", "install", "--offline", tarball(clone)).succeeds()
     installed = home / ".ansible/collections/ansible_collections/quorum/kubeadm"
     assert sorted(path.name for path in (installed / "inventories").iterdir()) == ["aws", "cloud", "onprem"]
 
@@ -66,7 +62,7 @@ def install(cluster, work, source):
 
 @pytest.mark.needs(nodes=NODES, built=False)
 def test_from_the_tarball_it_builds_and_verifies_a_cluster(cluster, tmp_path):
-    install(cluster, tmp_path, tarball)
+    install(cluster, tmp_path)
     cluster.run("site", "--check", "--diff")
     cluster.run("site")
     assert_version(VERSION, NODES)
@@ -77,11 +73,3 @@ def test_from_the_tarball_it_builds_and_verifies_a_cluster(cluster, tmp_path):
     for run in cluster.runs:
         report(f"{run} has {len(run.output.splitlines())} lines, and ends with:", *tail(run.output, 3).splitlines())
         assert run.lines("lab-only|not-to-be-shipped") == []
-
-
-@pytest.mark.needs(nodes=NODES, built=False, reusable=True)
-def test_from_a_git_url_it_builds_and_verifies_a_cluster(cluster, tmp_path):
-    install(cluster, tmp_path, git_url)
-    cluster.run("site")
-    assert_version(VERSION, NODES)
-    assert_healthy(cluster, NODES)

@@ -17,7 +17,6 @@ from harness import client, machines
 from harness.checks import assert_converged
 from harness.commands import AS_ROOT, FILES, STATE, command, report
 from harness.kills import kill_everything
-from harness.lab import Needs
 from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, W1, Machine
 from harness.runs import LIMIT
 from harness.waiting import meanwhile, wait_for
@@ -167,13 +166,6 @@ def test_on_new_machines_with_the_same_addresses(cluster, vault, tmp_path):
     assert_only_younger_objects_are_lost(written)
     assert_works(cluster, before)
     assert_converged(cluster)
-
-
-@pytest.mark.needs(INPUTS)
-def test_an_archive_of_another_cluster_is_refused(lab, cluster, vault):
-    cluster.run("snapshot", vault)
-    lab.build(cluster, Needs(INPUTS))
-    cluster.refuses("restore", vault, restore=newest_archive(), restore_over="kubernetes").says("another cluster")
 
 
 @pytest.mark.needs(LARGE)

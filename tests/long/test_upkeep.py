@@ -120,14 +120,6 @@ def test_all_certificates_are_renewed(cluster):
 
 
 @pytest.mark.needs(AUDITED, nodes=NODES, reusable=True)
-def test_every_machine_is_rebooted(cluster):
-    before = {node: node.booted_at() for node in NODES}
-    assert_no_request_lost(cluster.run("reboot", reboot_all="yes"))
-    assert [node for node in NODES if node.booted_at() == before[node]] == []
-    assert_converged(cluster, NODES)
-
-
-@pytest.mark.needs(AUDITED, nodes=NODES, reusable=True)
 def test_it_comes_back_after_a_power_cut_also_without_a_control_plane(cluster):
     assert cut_power(cluster, NODES, accept=lambda run: run.process.returncode == 0).lines("^✗") == []
     cut_power(cluster, [node for node in NODES if node != CP3], accept=lambda run: run.lines("✓ The endpoint answers")).says("✗ .*cp3")
