@@ -8,7 +8,7 @@ LESS_GC := PYTHONPATH="$(CURDIR)/tests/startup"
 ON_CLUSTER = lab/as_root env LAB_NETWORK=test python -B -m pytest --exitfirst -k "$(STEP)"
 
 .DEFAULT_GOAL := help
-.PHONY: help check demo vm drill audit clean test test-cluster test-playbooks beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
+.PHONY: help check demo vm drill audit clean test test-cluster test-playbooks beside-cluster setup-upgrade test-release test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
 .PHONY: tools check-tools history
 
 help: ## List these commands
@@ -70,7 +70,10 @@ test-cluster: setup-upgrade ## Build, back up, restore, upgrade, join, verify an
 test-playbooks: setup-upgrade ## Run the other playbooks on a cluster in containers (STEP=rollback selects a step)
 	$(ON_CLUSTER) tests/long/test_playbooks.py
 
-test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some, SINCE=COMMIT those without a pass since then)
+test-release: history setup ## Run the release suite, or continue it; it takes hours (`tests/long/run --release --list` shows what is left)
+	tests/long/run $(TESTS) --release $(if $(SINCE),--since="$(SINCE)")
+
+test-long: history setup ## Run the release suite and the extended set, which take days (TESTS="restore owner" selects some, SINCE=COMMIT those without a pass since then)
 	tests/long/run $(TESTS) $(if $(SINCE),--since="$(SINCE)")
 
 lint: linters sanity ## Run the linters, ansible-test sanity and Galaxy's importer

@@ -15,7 +15,7 @@ import time
 
 import pytest
 from ansible.release import __version__ as CORE
-from harness import applications, machines, results, saved
+from harness import applications, machines, release, results, saved
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
 from harness.lab import Lab, Needs, built_repeatedly
@@ -25,11 +25,14 @@ from harness.runs import LIMIT, tail
 LOGS = STATE / ("long" if machines.NETWORK == machines.DEMO else "test")
 REPORTS = pytest.StashKey[list]()
 COMMIT = pytest.StashKey[str]()
+CODE = pytest.StashKey[str]()
 
 
 def pytest_addoption(parser):
     group = parser.getgroup("long tests")
     group.addoption("--since", metavar="COMMIT", help="run only the tests that have no pass on this commit or a later one, with this ansible-core")
+    group.addoption("--release", action="store_true", help="run the release suite; unless with --since, the tests that have no pass on the same shipped files")
+    group.addoption("--list", action="store_true", help="run nothing, and print the selected tests, their recorded times, and which are still to run")
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
     group.addoption("--no-replace", action="store_true", help="skip the tests if the lab has machines, such as the demo's")
@@ -49,13 +52,14 @@ def pytest_configure(config):
         config.stash[COMMIT] = command("git", "describe", "--always", "--dirty", "--exclude=*").strip()
     except CommandFailed:
         config.stash[COMMIT] = "no commit"
+    config.stash[CODE] = release.shipped_code()
     option = config.option
     try:
         option.since = option.since and command("git", "rev-parse", "--verify", "--end-of-options", f"{option.since}^{{commit}}").strip()
     except CommandFailed:
         raise pytest.UsageError(f"--since: {option.since} is not a commit of this repository") from None
-    if option.since and config.stash[COMMIT].endswith("-dirty"):
-        raise pytest.UsageError("--since: results of uncommitted code are not recorded, so the run could not be continued. Commit your changes first")
+    if (option.since or option.release) and not option.list and (config.stash[COMMIT].endswith("-dirty") or not config.stash[CODE]):
+        raise pytest.UsageError("results of uncommitted code are not recorded, so the run could not be continued. Commit your changes first")
     if option.seed is None:
         # A run that continues another has its rounds.
         option.seed = random.Random(option.since).randrange(100_000)
@@ -69,16 +73,32 @@ def pytest_collection_modifyitems(config, items):
             return item
         return item.parent, hasattr(item, "callspec") and item.callspec.params.get("combination")
 
-    if config.option.since:
-        passed = results.passed_since(results.read(results.KEPT, *results.LOCAL), config.option.since, CORE)
-        due = {unit(item) for item in items if item.nodeid not in passed}
-        config.hook.pytest_deselected(items=[item for item in items if unit(item) not in due])
-        items[:] = [item for item in items if unit(item) in due]
+    def keep(kept):
+        config.hook.pytest_deselected(items=[item for item in items if item not in kept])
+        items[:] = kept
+
+    option, known, passed = config.option, results.read(results.KEPT, *results.LOCAL), set()
+    if option.release:
+        keep([item for test in release.SUITE for item in items if item.nodeid == test])
+    selected = [item.nodeid for item in items]
+    if option.since:
+        passed = results.passed_since(known, option.since, CORE)
+    elif option.release:
+        passed = results.passed_on(known, config.stash[CODE], CORE)
+    due = {unit(item) for item in items if item.nodeid not in passed}
+    keep([item for item in items if unit(item) in due])
+    if option.list:
+        print("", *results.listing(known, selected, {item.nodeid for item in items}), sep="\n")
+        keep([])
 
 
 def pytest_sessionfinish(session, exitstatus):
-    if session.config.option.since and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+    option = session.config.option
+    if (option.since or option.release or option.list) and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
         session.exitstatus = pytest.ExitCode.OK
+    # A skipped test, such as Calico's without its images, leaves the suite incomplete.
+    if option.release and exitstatus == pytest.ExitCode.OK and session.config.pluginmanager.get_plugin("terminalreporter").stats.get("skipped"):
+        session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
 
 def needs_of(item):
@@ -159,6 +179,8 @@ def record(item, reports):
     seconds = sum(one.duration for one in reports)
     print()
     report(f"{outcome} in {seconds:.0f} s" + (f", which is more than the {LIMIT} s that a test should take" if seconds > LIMIT else ""))
+    # Someone may have changed the files since the run began.
+    code = item.config.stash[CODE] if item.config.stash[CODE] == release.shipped_code() else ""
     LOGS.mkdir(parents=True, exist_ok=True)
     with (LOGS / "results.tsv").open("a") as file:
-        print(item.nodeid, item.config.stash[COMMIT], outcome, f"{seconds:.0f}", time.strftime("%FT%T"), CORE, sep="\t", file=file)
+        print(item.nodeid, item.config.stash[COMMIT], outcome, f"{seconds:.0f}", time.strftime("%FT%T"), CORE, code, sep="\t", file=file)

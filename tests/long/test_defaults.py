@@ -8,9 +8,10 @@ from __future__ import annotations
 import base64
 import contextlib
 import re
+import tarfile
 
 import pytest
-from harness import by_hand, checks, client, in_use, machines, repair
+from harness import bundles, by_hand, checks, client, forwarded, in_use, machines, repair
 from harness.cluster import Cluster
 from harness.commands import ROOT, STATE, command, export
 from harness.inventory import CONTAINERS, VERSION, Inventory, load
@@ -166,11 +167,14 @@ def test_a_cluster_of_the_required_inputs_gets_them(cluster, tmp_path):
 @pytest.mark.needs(nodes=NODES, built=False)
 def test_a_cluster_of_the_earlier_example_gets_them_and_its_archive_restores(cluster, vault, tmp_path):
     release = export(RELEASE, tmp_path / "release")
-    cluster.build_with(release, load(release / "inventories/onprem/group_vars/all/availability.yml"), NODES)
+    forwarding = {"cluster_forwarded_ports": [{"port": 80, "target_port": client.SERVED_PORT}]}
+    cluster.build_with(release, load(release / "inventories/onprem/group_vars/all/availability.yml") | forwarding, NODES)
     plant()
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
     cluster.use(ROOT)
     take_the_single_steps(cluster)
+    forwarded.wait_for_backends([W1])
+    assert forwarded.get().startswith("served-")
     assert_protected()
     assert protections_off(cluster) == {LEFT_TO_DO}
     restore_onto_new_control_planes(cluster, *tmp_path.glob("archives/*.tar"), vault)
@@ -186,3 +190,41 @@ def test_an_adopted_cluster_gets_them_and_keeps_its_own_encryption(cluster, vaul
     assert_protected()
     assert {value.split(b":")[4] for value in client.stored_secrets().values()} == {b"key1"}
     assert protections_off(cluster, vault) == {LEFT_TO_DO}
+
+
+@repair.NEEDS
+def test_the_drill_keeps_its_bounds(cluster):
+    faults = ["haproxy_killed", "api_server_killed", "active_router_powered_off", "active_router_cut_off", "etcd_leader_frozen"]
+    checks.assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1)
+    checks.assert_idle(NODES)
+
+
+@repair.NEEDS
+def test_the_playbooks_that_write_on_the_controller(cluster, vault, tmp_path):
+    by_hand.start_adopt(cluster, tmp_path / "adopted", vault).succeeds().says("^Cannot be managed: nothing")
+    assert list(load(tmp_path / "adopted/hosts.yml")["control_planes"]["hosts"]) == ["cp1", "cp2", "cp3"]
+
+    with bundles.quick_mirror(tmp_path / "mirror") as inputs:
+        cluster.run("bundle", **inputs, cluster_bundle_path=tmp_path / "bundle")
+    bundles.assert_whole(*tmp_path.glob(f"bundle/{VERSION}/*"))
+
+    cluster.run("support_archive", support_archive_output=tmp_path / "case.tar.gz", support_archive_log_mb=4)
+    with tarfile.open(tmp_path / "case.tar.gz") as archive:
+        assert {"case/hosts/cp1/etcd/members.json", "case/hosts/w1/logs/kubelet.log"} <= set(archive.getnames())
+
+    cluster.run("user_kubeconfig", user_kubeconfig_name="alice", user_kubeconfig_file=tmp_path / "alice")
+    CP1.write("/run/alice", (tmp_path / "alice").read_text())
+    assert [CP1.status("kubectl", "--kubeconfig=/run/alice", "get", kind) for kind in ("pods", "secrets")] == [0, 1]
+
+
+@repair.NEEDS
+def test_monitoring_needs_one_input(cluster, tmp_path):
+    cluster.fails("monitoring", monitoring_output=tmp_path).says("cluster_metrics_networks")
+    cluster.inventory.update(cluster_metrics_networks=[f"{machines.NETWORK.addresses}1"])
+    cluster.run("site")
+    cluster.run("monitoring", monitoring_output=tmp_path)
+    jobs = load(tmp_path / "kubernetes/prometheus.yml")["scrape_configs"]
+    targets = [target for job in jobs for group in job["static_configs"] for target in group["targets"]]
+    assert {target.rpartition(":")[0] for target in targets} == {node.address for node in NODES}
+    cluster.inventory.describe({})
+    cluster.run("site")

@@ -70,10 +70,7 @@ def prepare(cluster, drawn, register, vault, archives):
     if drawn.procedure in ("reboot", "reboot_worker"):
         return Command("reboot", ("--limit", node.name, "-e", "reboot_all=yes"))
     if drawn.procedure == "etcd_defragment":
-        key = base64.b64encode(b"/ballast").decode()
-        for _ in range(4):
-            client.etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, node)
-        client.etcd("kv/compaction", {"revision": client.etcd("kv/deleterange", {"key": key}, node)["header"]["revision"], "physical": True}, node)
+        client.waste_space(node)
         return Command("etcd_defragment", ("--limit", node.name, "-e", "etcd_defragment_above=2"))
     if drawn.procedure == "remove_node":
         return Command("remove_node", ("-e", f"remove={node.name}"))

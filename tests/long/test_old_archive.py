@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An archive that an earlier release has written of its own cluster is restored by this code."""
+"""An archive that an earlier release has written of its own cluster is restored by this code, which first takes over that cluster."""
 
 from __future__ import annotations
 
@@ -23,8 +23,14 @@ def test_it_brings_the_cluster_back(cluster, vault, tmp_path, commit):
     client.kubectl("create", "configmap", "after")
     (archive,) = tmp_path.glob("archives/*.tar")
 
-    machines.replace(*CONTROL_PLANES)
+    client.wait_for_pods()
+    before = {node: node.process_ids() for node in NODES}
     cluster.use(ROOT)
+    # The restore is to meet a worker with the earlier release's files.
+    cluster.run("site", "--limit=control_planes")
+    assert {node: node.process_ids() for node in NODES} == before
+
+    machines.replace(*CONTROL_PLANES)
     cluster.run("restore", vault, restore=archive)
     assert client.get("configmap", "before")["data"] == {"word": "kept"}
     assert "after" not in client.names("configmaps")

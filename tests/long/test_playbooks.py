@@ -179,17 +179,10 @@ def test_rotate_ca_replaces_the_front_proxys(cluster):
 
 @needs(ROTATED, SMALL)
 def test_etcd_defragment_frees_space(cluster):
-    def size():
-        """What counts against the quota. The file is no measure: the first write that needs a new page extends it by 16 MiB."""
-        return int(client.etcd("maintenance/status", {}, CP1)["dbSize"])
-
-    key = base64.b64encode(b"/ballast").decode()
-    for _ in range(4):
-        client.etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, CP1)
-    client.etcd("kv/compaction", {"revision": client.etcd("kv/deleterange", {"key": key})["header"]["revision"], "physical": True})
-    before = size()
+    client.waste_space(CP1)
+    before = client.database_size(CP1)
     cluster.run("etcd_defragment", etcd_defragment_above=2)
-    assert size() < before - (2 << 20)
+    assert client.database_size(CP1) < before - (2 << 20)
     assert_works(SMALL)
 
 

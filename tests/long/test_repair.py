@@ -98,7 +98,7 @@ def test_all_machines_lose_power_at_once(cluster):
 @NEEDS
 def test_a_killed_procedure_is_continued_by_the_command_that_repair_names(cluster):
     repair.furnish()
-    after_the_backend = wording.name_of(lambda task: "quorum.kubeadm.etcd_leader" in task, "roles/node_maintenance/tasks/enter.yml")
+    after_the_backend = wording.leadership_task()
     client.kubectl("cordon", "w1")
     reboot = cluster.start("reboot", "--limit=cp3", reboot_all="yes")
     try:

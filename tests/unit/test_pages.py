@@ -107,15 +107,10 @@ def test_no_page_depends_on_the_address_of_the_repository():
 
 
 def test_the_table_of_what_is_tested_agrees_with_the_long_tests():
-    rows = [line.split("|")[1:-1] for line in PAGES["docs/reference/tested.md"].splitlines() if line.startswith("| ")]
-    results = re.findall(r"(?m)^test_(\w+)\.py::[^\t]+\t[^\t]*\t(\w+)", (ROOT / "tests/long/results.tsv").read_text(encoding="utf-8"))
-
-    def names(cells):
-        return set(re.findall(r"`(\w+)`", " ".join(cells)))
-
-    # test_lifecycle.py is listed as `make test`.
-    assert names(row[2] for row in rows) == {subject for subject, _outcome in results} - {"lifecycle"}
-    assert names(row[2] for row in rows if "**fails**" in row[1]) == {subject for subject, outcome in results if outcome == "failed"}
+    extended = PAGES["docs/reference/tested.md"].partition("\n## Only in the extended set\n")[2].partition("\n## ")[0]
+    named = set(re.findall(r"`(\w+)`", " ".join(re.findall(r"(?m)^\|[^|]*\|([^|]*)\|$", extended))))
+    assert named
+    assert named - {file.stem.removeprefix("test_") for file in ROOT.glob("tests/long/test_*.py")} == set()
 
 
 @pytest.mark.parametrize("procedure", PROCEDURES.values(), ids=lambda row: row.name)

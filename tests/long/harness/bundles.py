@@ -21,7 +21,7 @@ from lab.mirror.server import serving
 
 from . import addons
 from .cluster import Cluster
-from .commands import ROOT, command
+from .commands import ROOT, STATE, command
 from .inventory import PREVIOUS_VERSION, VERSION, Inventory
 
 USER = pwd.getpwuid(os.getuid()) if os.getuid() else pwd.getpwnam("nobody")
@@ -110,6 +110,20 @@ class User(Cluster):
 
 def items(directory):
     return json.loads((directory / "contents.json").read_text())["items"]
+
+
+def listed_by(release, path):
+    """The lab's bundle, in the layout and with the list that the checkout of an earlier release gives it."""
+    program = """
+import json, sys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, finish
+finish(*sys.argv[1:], [Item(*item) for item in json.load(sys.stdin)])
+"""
+    directory = shutil.copytree(STATE / "bundles" / VERSION, path / VERSION / content.NATIVE, ignore=shutil.ignore_patterns("SHA256SUMS", "bundle.json"))
+    versions = {"containerd": command(directory / "bin/containerd", "--version").split()[2].removeprefix("v")}
+    listed = [(str(file.relative_to(directory)), file.name, versions.get(file.name, ""), "", sha256(file)) for file in directory.rglob("*") if file.is_file()]
+    command(sys.executable, "-c", program, directory, VERSION, content.NATIVE, stdin=json.dumps(listed), cwd=release / "collections")
+    return path
 
 
 def sha256(file):

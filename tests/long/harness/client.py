@@ -144,3 +144,16 @@ def stored_secrets(machine=None):
     begin, end = (base64.b64encode(key.encode()).decode() for key in (prefix, "/registry/secrets0"))
     pairs = etcd("kv/range", {"key": begin, "range_end": end}, machine).get("kvs", [])
     return {base64.b64decode(pair["key"]).decode().removeprefix(prefix): base64.b64decode(pair["value"]) for pair in pairs}
+
+
+def waste_space(machine):
+    """Leave four MiB of free pages in etcd's database."""
+    key = base64.b64encode(b"/ballast").decode()
+    for _ in range(4):
+        etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, machine)
+    etcd("kv/compaction", {"revision": etcd("kv/deleterange", {"key": key}, machine)["header"]["revision"], "physical": True}, machine)
+
+
+def database_size(machine):
+    """What counts against the quota. The file is no measure: the first write that needs a new page extends it by 16 MiB."""
+    return int(etcd("maintenance/status", {}, machine)["dbSize"])

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import functools
 import re
+import textwrap
 from collections import Counter
 from typing import NamedTuple
 
 from .commands import ROOT, STATE, CommandFailed, command
+from .release import SUITE
 
 KEPT = ROOT / "tests/long/results.tsv"
 # What `make test` has shown need not run again.
@@ -26,6 +28,8 @@ class Result(NamedTuple):
     ended: str = ""
     core: str = ""
     """The version of ansible-core."""
+    code: str = ""
+    """The checksum of the shipped files."""
 
     @property
     def subject(self):
@@ -55,10 +59,20 @@ def contains(commit, earlier):
     return True
 
 
-def passed_since(results, commit, core):
-    """The tests whose last result is a pass, on this commit or a later one, with this minor version of ansible-core or a later one."""
+def _passes(results, core):
+    """The last results that are a pass, with this minor version of ansible-core or a later one."""
     oldest = Result("", core=core).minor
-    return {row.test for row in latest(results).values() if row.outcome == "passed" and row.minor >= oldest and contains(row.commit, commit)}
+    return [row for row in latest(results).values() if row.outcome == "passed" and row.minor >= oldest]
+
+
+def passed_since(results, commit, core):
+    """The tests that have passed on this commit or a later one."""
+    return {row.test for row in _passes(results, core) if contains(row.commit, commit)}
+
+
+def passed_on(results, code, core):
+    """The tests that have passed on these shipped files."""
+    return {row.test for row in _passes(results, core) if code and row.code == code}
 
 
 def without_seed(test):
@@ -81,19 +95,39 @@ def passed_at_second_try(results):
     return sorted(row.test for row in latest(results).values() if row.outcome == "passed" and (row.test, row.commit) in failed)
 
 
+def listing(results, tests, due):
+    """The lines of --list."""
+    rows = [latest(results).get(test, Result(test)) for test in tests]
+
+    def total(rows):
+        times = [int(row.seconds) for row in rows if row.outcome == "passed"]
+        return f"{len(rows)} tests, {sum(times) / 3600:.1f} hours as recorded, and no time for {len(rows) - len(times)} of them"
+
+    lines = [f"{'to run' if row.test in due else 'passed'} {row.seconds if row.outcome == 'passed' else '?':>5} s  {row.test}" for row in rows]
+    return [*lines, f"selected: {total(rows)}", f"to run: {total([row for row in rows if row.test in due])}"]
+
+
 def summary(results):
-    """How many have passed, and with which oldest version of ansible-core."""
-    passed = [row for row in results if row.outcome == "passed"]
-    count = f"{len(passed)}" if len(passed) == len(results) else f"**{len(passed)} of {len(results)}**"
-    return count + (" ({}.{})".format(*min(row.minor for row in passed)) if passed else "")
+    """How far the release suite is on the code of its last result, and what has failed or not run."""
+    suite = [row for row in results if row.test in SUITE]
+    last = max((row for row in suite if row.code), key=lambda row: row.ended, default=None)
+    passed = sum(row.outcome == "passed" and row.code == last.code for row in suite) if last else 0
+    if passed == len(SUITE):
+        said = [f"**The release suite has passed:** all {passed} tests on the shipped code of commit {last.commit}."]
+    else:
+        said = ["**The release suite has not yet passed on one state of the code.**"]
+        earlier = sum(row.outcome == "passed" for row in suite) - passed
+        on_last = f"{passed} have passed on the shipped code of commit {last.commit}, and " if last else ""
+        said.append(f"Of its {len(SUITE)} tests, {on_last}{earlier} have passed on earlier code.")
+    if failed := [f"`{row.test.partition('::test_')[2]}`" for row in results if row.outcome == "failed"]:
+        said.append(f"Recorded as failed: {', '.join(failed)}.")
+    if never := sorted({f"`{row.subject}`" for row in results if not row.commit}):
+        said.append(f"Some tests of {', '.join(never)} have not run.")
+    return " ".join(said)
 
 
 def page(text, results):
-    """tested.md with its column "Passed", from the subjects in the column before it."""
-
-    def row(found):
-        names = re.findall(r"`(\w+)`", found[2].replace("`make test`", "`lifecycle`"))
-        own = [one for one in results if one.subject in names]
-        return f"{found[1]}{found[2]}| {summary(own) + ' ' if own else ''}|"
-
-    return re.sub(r"(?m)^(\| (?!Subject )[^|]*\|[^|]*\|)([^|]*)\|[^|]*\|", row, text)
+    """tested.md with its paragraph of results."""
+    paragraph = textwrap.fill(summary(results), 160, break_long_words=False, break_on_hyphens=False)
+    before, after = re.split(r"(?m)^\*\*The release suite has (?:.+\n)+", text)
+    return f"{before}{paragraph}\n{after}"

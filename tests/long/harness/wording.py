@@ -65,3 +65,18 @@ def package_manager_task():
 
 def configure_task(role):
     return f"quorum.kubeadm.{role} : " + name_of(lambda task: "quorum.kubeadm.config_files" in task, f"roles/{role}/tasks/main.yml")
+
+
+def leadership_task():
+    """The node is drained, and HAProxy sends no new connections to it."""
+    return name_of(lambda task: "quorum.kubeadm.etcd_leader" in task, "roles/node_maintenance/tasks/enter.yml")
+
+
+def return_task():
+    """The work on the node is done, and it is still out of service."""
+    return name_of(lambda task: "quorum.kubeadm.proxy_server" in task, "roles/node_maintenance/tasks/leave.yml")
+
+
+def fault_task():
+    """The drill has injected its fault."""
+    return name_of(lambda task: {"early", "quiet"} <= set(task.get("quorum.kubeadm._drill_host", {}).get("drill_fault", {})), "roles/drill/tasks/round.yml")

@@ -235,6 +235,11 @@ def test_the_collection_has_the_phrase(phrase):
     assert any(phrase in file.read_text() for file in [*ROOT.glob("plugins/plugin_utils/**/*.py"), *ROOT.glob("lab/auditing/*.py")])
 
 
+@pytest.mark.parametrize("name", [wording.leadership_task, wording.return_task, wording.fault_task])
+def test_the_roles_have_the_task_at_which_a_run_is_killed(name):
+    assert "{{" not in name()
+
+
 @pytest.mark.parametrize(
     "name", [wording.containerd_restart_play, wording.rewrite_task, *(partial(wording.configure_task, role) for role in ("haproxy", "keepalived"))]
 )
