@@ -471,8 +471,7 @@ releases:
         correct. The JSON result has it as ``corrections``.
       - terminal callback - a phase that neither changed anything nor failed prints
         no line.
-      release_summary: Reports tell a slow cluster from a failing endpoint, ``make
-        test`` runs every playbook, and ``make check`` needs only Python and make.
+      release_summary: Reports tell a slow cluster from a failing endpoint.
     fragments:
     - bytecode-cache.yml
     - control-requests.yml
@@ -627,7 +626,10 @@ releases:
         it. The result file has them as ``causes``.'
       - bundles - one bundle can hold several versions and architectures. Charts of
         repositories and manifests of URLs come from it, and what it lacks is named
-        before any change. Bundles of earlier releases work as before.
+        before any change. Bundles of earlier releases, which are one directory without ``contents.json``,
+        work as before. Only their version, architecture and checksums are checked, and
+        charts, URLs and missing images come from the network. Once ``bundle`` has run
+        on such a path, hosts use its new directories.
       - cluster_info - reports at once if a ready API server forbids the requests
         of ``admin.conf``, instead of trying again for 90 seconds.
       - lab - ``make conformance`` runs Kubernetes' conformance suite on the demo's
@@ -1346,8 +1348,7 @@ releases:
         taint when the machine is back.
       release_summary: Five new inputs let applications survive a lost machine in
         seconds, and a shutdown without a failed request. Ports of applications can
-        be forwarded from the virtual IP; ``docs/reference/tested.md`` says what is
-        still untested there. All new inputs are off by default.
+        be forwarded from the virtual IP. All new inputs are off by default.
     fragments:
     - dns-and-api.yml
     - drill-lost-machine.yml
@@ -1441,9 +1442,8 @@ releases:
         finish on a new machine.
       - site, verify, repair - name the nodes that a cloud controller manager has
         not initialised, with the cause.
-      release_summary: Forwarded ports are measured in faults, in maintenance and
-        under load. Support for slow cloud load balancers, cloud controller managers
-        and an example for AWS is new, and has not run on a cluster yet.
+      release_summary: Slow cloud load balancers and cloud controller managers are supported, and there
+        is an example for AWS. Forwarded ports have several fixes.
     fragments:
     - aws-example.yml
     - balancer-check.yml
@@ -1496,8 +1496,7 @@ releases:
       - manual - new pages explain how to shut down and start a cluster, give a colleague
         a kubeconfig, and run the playbooks from AWX or ansible-runner.
       - manual - the site shows whole commands and readable tables on a phone.
-      release_summary: Maintenance behind slow load balancers, the cloud controller
-        manager and the example for AWS have run on clusters in the lab. Messages
+      release_summary: Maintenance behind a slow load balancer loses fewer requests. Messages
         print commands that can be pasted, and the manual is shorter.
     fragments:
     - clouds.yml
@@ -1576,8 +1575,7 @@ releases:
       minor_changes:
       - upgrade - the plan warns that requests can fail if the load balancer checks
         ``/readyz``, and names ``cluster_balancer_check``.
-      release_summary: 'The long tests pass with ansible-core 2.22, and this release
-        fixes the faults that they found, among them three in ``restore``. Two fixes
+      release_summary: 'This release fixes faults with ansible-core 2.22, and three in ``restore``. Two fixes
         need a step from you, which their entries describe: one if you set ``cluster_node_loss_budget``,
         and one if you copied the manual''s example for forwarded ports.'
     fragments:
@@ -2014,8 +2012,7 @@ releases:
         are ready again, before they continue with the next node. With Calico, ``reboot``
         moved pods to a node whose routes were not programmed yet, and requests to
         their Services failed.
-      release_summary: Procedures wait for the DaemonSet pods of each node. The default
-        settings have been tested on virtual machines.
+      release_summary: Procedures wait for the DaemonSet pods of each node.
     fragments:
     - 0.9.0.yml
     - maintenance.yml

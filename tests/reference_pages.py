@@ -102,7 +102,8 @@ REMOVERS = {
     "Removed by a reset": (
         ("kubeadm", "pod network", "node", "haproxy", "keepalived", "own step"),
         "`reset` and `remove_node` remove these, your `cluster_files` on control planes, and the `dataDir` of the CNI plugin `host-local`. Empty directories\n"
-        "may stay. The files of HAProxy and keepalived go only if the collection has configured that daemon.",
+        "may stay. The files of HAProxy and keepalived go only if the collection has configured that daemon. In `/etc/kubernetes/pki`, `rotation/` holds the\n"
+        "progress and the keys of a CA rotation, and `retired-cas.crt` serves only to recognise old backups and workers.",
     ),
     "Edited by a reset": (("lines",), "`reset` and `remove_node` remove only the collection's lines."),
     "Removed with the software": (

@@ -2,9 +2,9 @@
 breaking_changes:
   - >-
     The controller needs Python 3.15 and ansible-core 2.22, and a run with an older one is refused at its start. ``uv tool install --python 3.15 ansible-core``
-    installs both. You then run the one combination on which every test runs. Hosts still need only Python 3.9.
+    installs both. Hosts still need only Python 3.9.
   - >-
-    Internal interfaces can now change in any release, which makes the collection smaller and lets its code be arranged by subject. The Python import paths
+    Internal interfaces can now change in any release. The Python import paths
     of earlier releases and the playbooks ``drift.preserve``, ``upgrade_tasks.one_version`` and ``reconfigure_tasks.one_step`` are gone. Use the playbooks,
     roles and plugins of ``docs/reference/interfaces.md``. Files on hosts, archives, bundles and the drill's rounds open as before.
   - >-
@@ -19,5 +19,5 @@ breaking_changes:
     ``kubeadm_init_fetch_kubeconfig_to``, and read that file.
   - >-
     Manifests, patches, own CAs and age identities must be UTF-8, with or without a byte-order mark, and PEM must not have ``\n`` in place of line ends.
-    Every text file of an inventory must be UTF-8, and only a ``.yml``, ``.yaml`` or ``.json`` file may have the mark. One rule replaces the guessing of
-    what Ansible can read. The refusal names the file: save it as UTF-8 without the mark.
+    Every text file of an inventory must be UTF-8, and only a ``.yml``, ``.yaml`` or ``.json`` file may have the mark.
+    The refusal names the file: save it as UTF-8 without the mark.

@@ -6,8 +6,9 @@ major_changes:
 breaking_changes:
   - >-
     An input that is not set now means the best choice for the cluster.
-    **To give an existing or adopted cluster the new defaults, run ``site``, ``reconfigure`` and ``rotate_encryption_key``, without ``--limit``.**
-    ``apply`` runs all three. The inventory needs no edit. This installs timers and services, restarts the control planes and kubelets one at a time,
+    **To give an existing or adopted cluster the new defaults, run ``apply`` without ``--limit``.** The inventory needs no edit, and ``--check``
+    shows the plan. ``site``, ``reconfigure`` and ``rotate_encryption_key`` in this order do the same.
+    This installs timers and services, restarts the control planes and kubelets one at a time,
     replaces the pods of kube-proxy and calico-node, and encrypts the Secrets. Until then, other playbooks keep what the cluster has.
   - >-
     To keep a setting off, write ``false`` for ``cluster_kubelet_serving_certificates``, ``cluster_dns_on_every_node``, ``cluster_orderly_shutdown`` or

@@ -4,6 +4,7 @@
 """Get a pod's replacement before its eviction, without a change to its Deployment that an autoscaler or a GitOps tool would undo.
 
 A pod without the label pod-template-hash is no longer its ReplicaSet's, which creates another. Services still select it.
+The old pod waits no longer if its replacement is unschedulable after 12 s, is not created within 30 s, or restarts a second time.
 """
 
 from __future__ import annotations
