@@ -9,7 +9,11 @@ This file runs before that zip file is opened, so it imports the standard librar
 
 from __future__ import annotations
 
+import _imp
+import atexit
 import contextlib
+import functools
+import gc
 import hashlib
 import marshal
 import os
@@ -21,6 +25,8 @@ from types import CodeType, FunctionType
 from typing import Any
 
 DIRECTORY = "/run/quorum.kubeadm.bytecode"
+# Objects between two collections of garbage. A module's imports make most of its objects, and free none.
+ALLOCATIONS = 100_000
 
 Compiler = Callable[..., CodeType]
 
@@ -35,11 +41,6 @@ def is_private(directory: str, create: bool = True) -> bool:
     except OSError:
         return False
     return stat.S_ISDIR(status.st_mode) and status.st_uid == os.geteuid() and not status.st_mode & 0o077
-
-
-def _renamed(code: CodeType, path: str) -> CodeType:
-    """Each task's zip file has another path, by which a traceback finds its lines."""
-    return code.replace(co_filename=path, co_consts=tuple(_renamed(one, path) if isinstance(one, CodeType) else one for one in code.co_consts))
 
 
 def _load(entry: str) -> CodeType | None:
@@ -61,10 +62,14 @@ def _store(entry: str, code: CodeType) -> None:
 def caching(compiler: Compiler, directory: str, writes: bool = True) -> Compiler:
     """Return a compiler that stores its results under the hash of the source and the interpreter's version, so that none can be outdated."""
 
+    # zipimport asks twice in a row for each file.
+    @functools.lru_cache(maxsize=1)
     def compiled(path: str, source: bytes, *others: Any, **named: Any) -> CodeType:
         entry = os.path.join(directory, hashlib.sha256(f"{sys.version} {sys.flags.optimize}\n".encode() + source).hexdigest())
         if code := _load(entry):
-            return _renamed(code, path)
+            # As importlib does for a .pyc file that has moved: each task's zip file has another path, by which a traceback finds its lines.
+            _imp._fix_co_filename(code, path)
+            return code
         code = compiler(path, source, *others, **named)
         if writes:
             _store(entry, code)
@@ -75,6 +80,9 @@ def caching(compiler: Compiler, directory: str, writes: bool = True) -> Compiler
 
 def enable(directory: str = DIRECTORY, writes: bool = True) -> None:
     """Use the cache in this process, if possible. zipimport has no public hook, so its function is replaced only if it looks as expected."""
+    gc.set_threshold(ALLOCATIONS)
+    # Python would look for garbage among all objects before it exits.
+    atexit.register(gc.freeze)
     compiler = getattr(zipimport, "_compile_source", None)
     if isinstance(compiler, FunctionType) and compiler.__code__.co_varnames[:2] == ("pathname", "source") and is_private(directory, writes):
         vars(zipimport)["_compile_source"] = caching(compiler, directory, writes)

@@ -1,0 +1,6 @@
+---
+minor_changes:
+  - Every playbook is faster, because modules start sooner on hosts, and the controller keeps the collection's compiled code in ``__pycache__``.
+  - restore - machines that match the inventory are no longer prepared again.
+  - reconfigure, upgrade and the other rolling procedures - a visit leaves out the tasks that have nothing to do on the node.
+  - verify - the other checks run while the namespace of the pod test is deleted. The module ``pod_probe`` has the options ``wait`` and ``terminating`` for that.
