@@ -18,6 +18,9 @@
     absent_taints: "{{ change.absent_taints }}"
     ours: "{{ node.marks }}"
   delegate_to: "{{ visit.serving }}"
+  when: >-
+    (node.marks + change.labels | list + change.absent_taints) | length > 0
+    or living.cluster.nodes | selectattr('name', 'eq', visit.name) | selectattr('annotations', 'contains', 'quorum.kubeadm/marks') | length > 0
   register: __visit_marked
 
 - name: Back up the affected files for a rollback
@@ -42,6 +45,7 @@
     rolespec_validate: false
   vars:
     kubeadm_patches_files: "{{ node.patches }}"
+    kubeadm_patches_node: {patches: "{{ found.node.patches }}"}
   when: (node.patches + found.node.patches) | length > 0
 
 # Before any API server restarts: its kubelet then needs up to a minute to watch ConfigMaps again, and gives a new pod the old settings meanwhile.
@@ -70,7 +74,7 @@
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubelet_certificates
     rolespec_validate: false
-  when: node.control_plane and plan.kubelet_certificates.requested
+  when: node.control_plane and plan.kubelet_certificates.requested and found.node.kubelet_serving.approver != 'active'
 
 - name: Apply the configuration to the node's components
   quorum.kubeadm._kubeadm_host:

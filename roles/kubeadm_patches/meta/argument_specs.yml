@@ -14,6 +14,10 @@ argument_specs:
         options:
           path: {type: str, required: true, description: The absolute path on the node.}
           content: {type: str, required: true, description: The patch.}
+      kubeadm_patches_node:
+        description: The result C(node) of M(quorum.kubeadm.node_info), which lists the patches in the default directory. If empty, the role lists them.
+        type: dict
+        default: {}
       kubeadm_patches_directory:
         description: The directory with the patches; it holds nothing else.
         type: str

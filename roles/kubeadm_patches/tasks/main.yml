@@ -5,19 +5,20 @@
     directories: ["{{ kubeadm_patches_directory }}"]
   register: kubeadm_patches_written
 
-- name: Find obsolete patches
+- name: List the patches
   ansible.builtin.find:
     paths: "{{ kubeadm_patches_directory }}"
-    excludes: "{{ kubeadm_patches_files | map(attribute='path') | map('basename') | list }}"
   # In check mode a new node has no such directory yet.
-  when: not ansible_check_mode or kubeadm_patches_files | length == 0
+  when: kubeadm_patches_node | length == 0 and (not ansible_check_mode or kubeadm_patches_files | length == 0)
   register: kubeadm_patches_found
 
 - name: Remove obsolete patches
   ansible.builtin.file:
-    path: "{{ item }}"
+    path: "{{ kubeadm_patches_directory }}/{{ item }}"
     state: absent
-  loop: "{{ kubeadm_patches_found.files | default([]) | map(attribute='path') }}"
+  loop: >-
+    {{ kubeadm_patches_node.patches | default(kubeadm_patches_found.files | default([]) | map(attribute='path') | map('basename'))
+       | reject('in', kubeadm_patches_files | map(attribute='path') | map('basename')) }}
   register: kubeadm_patches_removed
 
 # For a user's own play that ignores unreachable hosts.

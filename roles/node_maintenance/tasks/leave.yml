@@ -1,18 +1,11 @@
 ---
-# Fails, where every other task would only be unreachable, which no rescue sees.
-- name: Leave | Wait until the host is reachable
-  ansible.builtin.wait_for_connection:
-    timeout: "{{ node_maintenance_timeout }}"
+- name: Leave | Ask the node
+  ansible.builtin.import_tasks: leave_ready.yml
+  ignore_unreachable: true
 
-- name: Leave | Wait until the node is ready
-  quorum.kubeadm._visit:
-    node_serving:
-      node: "{{ node_maintenance_node }}"
-      control_plane: "{{ node_maintenance_control_plane }}"
-      version: "{{ node_maintenance_version }}"
-      timeout: "{{ node_maintenance_timeout }}"
-  become: true
-  register: __node_maintenance_leave_serves
+- name: Leave | Wait for a host that is still starting
+  ansible.builtin.include_tasks: leave_reconnect.yml
+  when: __node_maintenance_leave_serves is unreachable
 
 # It is ready, which a HAProxy sees within seconds. The module waits no longer than it does by itself, since there may be a HAProxy on every node.
 - name: Leave | Enable the API server in HAProxy

@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 
 ROOT = Path("/")
 # Metrics may be large, and the file is read once a minute.
-PAUSE = 5.0
+PAUSE = 2.0
 
 
 def why_not(root: Path, layout: Optional[Layout]) -> Optional[str]:

@@ -51,10 +51,10 @@ def test_which_modules_members_are_compared_by(tmp_path):
     assert done.returncode == 0, done.stdout + done.stderr
     assert "ufw is disabled" in done.stderr
     for line in (
-        "cp1: _apt_packages, _kubeadm_files, apt_source, config_files, find, host_firewall, node_settings.",
-        "cp2: _kubeadm_files, command for real, config_files, find, host_firewall, node_settings, yum_repository.",
-        "w1: _apt_packages, _kubeadm_files, apt_source, config_files, find, host_firewall, node_settings.",
-        "w2: _kubeadm_files, config_files, find, host_firewall, node_settings, yum_repository.",
+        "cp1: _apt_packages, _kubeadm_files, apt_source, config_files, host_firewall, node_settings.",
+        "cp2: _kubeadm_files, command for real, config_files, host_firewall, node_settings, yum_repository.",
+        "w1: _apt_packages, _kubeadm_files, apt_source, config_files, host_firewall, node_settings.",
+        "w2: _kubeadm_files, config_files, host_firewall, node_settings, yum_repository.",
         'cp3: run \\"Open the ports\\".',
     ):
         assert f'"msg": "{line}"' in done.stdout, [line for line in done.stdout.splitlines() if '"msg"' in line or "cannot predict" in line]
