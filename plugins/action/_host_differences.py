@@ -35,7 +35,7 @@ class ActionModule(SecretAction):
         self._warnings = expected["warnings"]
         try:
             if not shared:
-                evaluation.of(Path(self._task.get_path()).parent / arguments["file"], self._variables, load_extra_vars(self._loader))
+                evaluation.of(Path(self._task.get_path()).parent / arguments["file"], self._with_values(), load_extra_vars(self._loader))
             for call in expected["calls"]:
                 if call["module"] in SEPARATE:
                     self._separately(Call(**call, reads_only=False))
@@ -48,6 +48,12 @@ class ActionModule(SecretAction):
         result |= {**found, **found.get("kubeadm_files", {}), "changed": False, "differences": differences}
         # A host that differs gets the warnings from the tasks themselves.
         return hidden({**result, "warnings": [] if differences else warnings})
+
+    def _with_values(self) -> dict[str, Any]:
+        """Ansible would compile the play's templates for `plan` and `node` at each of their hundreds of uses."""
+        plan, host = self._variables["planned"]["plan"], self._variables["inventory_hostname"]
+        node = plan["nodes"].get(host) or plan["etcd_hosts"].get(host)
+        return {**self._variables, "plan": plan, **({"node": node} if node else {})}
 
     def _shared(self, variable: str | None) -> Expected | None:
         """What _plan:expectations has evaluated for workers like this host."""

@@ -50,19 +50,13 @@
           etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
       when: plan.restore.path | length > 0 and not node.control_plane
 
-    - name: Create the directory for the record of the restore
-      ansible.builtin.file:
-        path: /var/lib/quorum.kubeadm
-        state: directory
-        mode: u+rwx
-      when: (node.control_plane or node.runs_etcd) and __restore_staged.record is defined
-
     # It also keeps the timer on each host of etcd from deleting the snapshot.
     - name: Record which data the API servers have to serve
-      ansible.builtin.copy:
-        content: "{{ __restore_staged.record | combine({'named': plan.words.restore | string}) | to_json }}\n"
-        dest: /var/lib/quorum.kubeadm/unfinished-restore.json
-        mode: "0600"
+      quorum.kubeadm.config_files:
+        files:
+          - path: /var/lib/quorum.kubeadm/unfinished-restore.json
+            content: "{{ __restore_staged.record | combine({'named': plan.words.restore | string}) | to_json }}\n"
+            mode: "0600"
       when: (node.control_plane or node.runs_etcd) and __restore_staged.record is defined
 
     - name: Start the members of the dedicated etcd

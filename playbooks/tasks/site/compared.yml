@@ -15,6 +15,8 @@
 
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: ../drift/files.yml
+      # A restore writes them anew.
+      when: plan.restore is none
 
 - name: Set up the endpoint
   ansible.builtin.include_tasks: ../endpoint/{{ plan.inputs.endpoint_type }}.yml

@@ -68,6 +68,6 @@
         step: scope
         differences_variable: kubeadm_files
         releases: "{{ __charts.releases | default([]) }}"
-        quiet: "{{ procedure | default('') == 'apply' }}"
+        quiet: "{{ procedure | default('') == 'apply' or planned.plan.restore is not none }}"
       run_once: true
       register: __site_scope

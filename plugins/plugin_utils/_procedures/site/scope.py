@@ -27,12 +27,16 @@ class Scope(TypedDict):
 
 def not_compared(plan: Mapping[str, Any], run: Sequence[str]) -> list[str]:
     """The hosts that have work in any case."""
-    return list(run) if plan["initialise"] or plan["restore"] or plan["etcd"]["joining"] else [*plan["joining"], *plan["registering"]]
+    if plan["restore"]:
+        # The machines of the cluster are prepared, although their control planes are made anew.
+        return [host for host in run if host not in (*plan["restore"]["replaced"], *(set(plan["nodes"]) - {plan["primary"], *plan["joining"]}))]
+    return list(run) if plan["initialise"] or plan["etcd"]["joining"] else [*plan["joining"], *plan["registering"]]
 
 
 def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]]) -> Scope:
     """`differences` has the hosts that were compared."""
     working = {host for host in run if differences.get(host, True)}
+    changing = set(run) if plan["restore"] else working
     testing = {*plan["vrrp_tests"], *(host for host, ways in plan["ways"].items() if TESTS & set(ways))}
 
     def among(chosen: set[str], *groups: Iterable[str]) -> list[str]:
@@ -49,8 +53,8 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
         initialise=among({*control_planes, *plan["etcd_hosts"]} if plan["restore"] or plan["etcd"]["joining"] else {plan["primary"]}, machines),
         new_primary=[plan["primary"]] if plan["initialise"] else [],
         # The last play also has the tasks for the whole cluster, so it needs a host.
-        finish=among(working | control_planes | set(plan["marked"]), machines) or machines[:1],
-        unchanged=[host for host in run if host not in working],
+        finish=among(changing | control_planes | set(plan["marked"]), machines) or machines[:1],
+        unchanged=[host for host in run if host not in changing],
     )
 
 

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 import re
 
 from ansible_collections.quorum.kubeadm.plugins.filter._hostvars import hosts_in_scope
@@ -28,12 +30,21 @@ def test_a_new_cluster_needs_every_host():
     assert (found["new_primary"], scope(plan(found=living(), cluster=CLUSTER), SIX, {})["new_primary"]) == (["cp1"], [])
 
 
-def test_a_restore_and_new_etcd_members_need_every_host():
+def test_new_etcd_members_need_every_host():
     grown = plan(found=living("w3"), cluster=CLUSTER)
     assert (not_compared(grown, SIX), scope(grown, SIX, {})["initialise"], not_compared(plan(), SIX)) == (["w3"], ["cp1"], list(SIX))
-    for more in ({"restore": {"path": "a.tar"}}, {"etcd": {"joining": [{"host": "e1"}]}}):
-        made, run = {**grown, "etcd_hosts": {"e1": {}}, **more}, [*SIX, "e1"]
-        assert (not_compared(made, run), scope(made, run, {})["initialise"]) == (run, [*CONTROL_PLANES, "e1"])
+    made, run = {**grown, "etcd_hosts": {"e1": {}}, "etcd": {"joining": [{"host": "e1"}]}}, [*SIX, "e1"]
+    assert (not_compared(made, run), scope(made, run, {})["initialise"]) == (run, [*CONTROL_PLANES, "e1"])
+
+
+@pytest.mark.parametrize(("replaced", "new"), [(["cp1", "cp2", "cp3"], ["w3"]), (["cp2"], ["cp1", "cp3", "w3"])])
+def test_a_restore_prepares_only_machines_that_are_new_or_differ(replaced, new):
+    made = {**plan(found=living("w3"), cluster=CLUSTER), "joining": ["cp2", "cp3", "w3"], "restore": {"replaced": replaced}}
+    assert not_compared(made, SIX) == new
+    found = scope(made, SIX, {**{host: [] for host in SIX if host not in new}, "w1": ["install /usr/bin/kubelet"]})
+    assert (set(found["nodes"]), found["initialise"]) == ({*new, "w1"}, list(CONTROL_PLANES))
+    # Their drift is read after the restore.
+    assert (found["finish"], found["unchanged"]) == (list(SIX), [])
 
 
 def test_only_a_host_that_differs_needs_work():
