@@ -71,6 +71,15 @@ options:
     description: Seconds during which connections that fail are tried again, since DNS and Services need a moment after a cluster was made.
     type: float
     default: 30
+  wait:
+    description: Whether to wait until the namespace is gone, which takes Kubernetes at least five seconds.
+    type: bool
+    default: true
+    version_added: 0.25.0
+  terminating:
+    description: What an earlier call has returned as RV(terminating). The module then tests nothing, and only waits until that namespace is gone.
+    type: str
+    version_added: 0.25.0
 """
 
 EXAMPLES = r"""
@@ -172,6 +181,11 @@ rejections:
   type: list
   elements: str
   version_added: 0.14.0
+terminating:
+  description: With O(wait=false), the namespace that is being deleted, if any.
+  returned: success
+  type: str
+  version_added: 0.25.0
 left_behind:
   description: What could not be deleted, and why. The other results are complete all the same.
   returned: success
@@ -194,16 +208,26 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons import dns_spread
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import FALLBACK, PREFIX, Settings, no_results, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.pod_probe import FALLBACK, PREFIX, Settings, no_results, remove, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.probe_namespace import places
 
 
 def stop(*_arguments: Any) -> None:
     """Let a signal end the module through its `finally`, so that the namespace goes."""
     raise SystemExit("stopped by a signal")
+
+
+def why_left(namespace: str) -> str:
+    """Wait until the namespace is gone, or return why it is not."""
+    try:
+        remove(local_kubectl(Deadline(RESTART)), namespace)
+    except (NoControlPlane, Refused) as error:
+        return str(error)
+    return ""
 
 
 def main() -> None:
@@ -218,10 +242,16 @@ def main() -> None:
             "service_subnets": {"type": "list", "elements": "str", "default": []},
             "start": {"type": "float", "default": 60},
             "settle": {"type": "float", "default": 30},
+            "wait": {"type": "bool", "default": True},
+            "terminating": {"type": "str"},
         },
         supports_check_mode=False,
     )
     parameters = module.params
+    if parameters["terminating"] is not None:
+        if not parameters["terminating"].startswith(PREFIX):
+            module.fail_json(msg=f"terminating must be a namespace of this module, whose name begins with {PREFIX}")
+        module.exit_json(changed=False, left_behind=why_left(parameters["terminating"]))
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
     owner = f"{PREFIX}{secrets.token_hex(3)}"
@@ -232,7 +262,7 @@ def main() -> None:
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result["dns_nodes"] = dns_spread.nodes_of(dns_spread.pods(kubectl))
         families = ["IPv6" if ":" in subnet else "IPv4" for subnet in parameters["service_subnets"][1:]]
-        settings = Settings(nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"], families)
+        settings = Settings(nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"], families, parameters["wait"])
         result.update(run(kubectl, places(kubectl, owner, parameters["namespace"], FALLBACK, parameters["labels"]), settings))
     except (KubectlError, NoControlPlane) as error:
         result["error"] = str(error)

@@ -1,5 +1,22 @@
 ---
 # Follows ports.yml, in `verify` and at the end of `repair`.
+# First, so that the other checks run while its namespace is deleted.
+- name: Test the pod network and DNS
+  quorum.kubeadm.pod_probe:
+    dns_domain: "{{ living.cluster.dns_domain or plan.inputs.dns_domain }}"
+    service_subnets: "{{ living.cluster.service_subnets }}"
+    namespace: "{{ plan.inputs.probe_namespace }}"
+    labels: "{{ plan.inputs.probe_labels }}"
+    image: "{{ verify_image | default('registry.k8s.io/e2e-test-images/agnhost:2.66.1') }}"
+    wait: false
+  when: living.cluster.reachable | default(false)
+  delegate_to: "{{ plan.primary }}"
+  run_once: true
+  register: pods
+  # An error of a task for the whole cluster is a line of the verdict. It would end the run for all hosts, without any.
+  ignore_errors: true
+  ignore_unreachable: true
+
 - name: Gather the state of the proxies
   quorum.kubeadm.proxy_info:
     address: "{{ plan.endpoint.floating | ternary(plan.inputs.endpoint_address, omit) }}"
@@ -59,21 +76,6 @@
   when: answers and plan.encryption.described | length > 0 and found.node.state == 'control_plane'
   register: encryption
 
-- name: Test the pod network and DNS
-  quorum.kubeadm.pod_probe:
-    dns_domain: "{{ living.cluster.dns_domain or plan.inputs.dns_domain }}"
-    service_subnets: "{{ living.cluster.service_subnets }}"
-    namespace: "{{ plan.inputs.probe_namespace }}"
-    labels: "{{ plan.inputs.probe_labels }}"
-    image: "{{ verify_image | default('registry.k8s.io/e2e-test-images/agnhost:2.66.1') }}"
-  when: living.cluster.reachable | default(false)
-  delegate_to: "{{ plan.primary }}"
-  run_once: true
-  register: pods
-  # An error of this task or the next two is a line of the verdict. It would end the run for all hosts, without any.
-  ignore_errors: true
-  ignore_unreachable: true
-
 - name: Read the state of APIs and webhooks
   quorum.kubeadm._admission_rules:
     api_extension_info: {}
@@ -100,11 +102,21 @@
   ignore_errors: true
   ignore_unreachable: true
 
+- name: Wait until the namespace of the pod test is gone
+  quorum.kubeadm.pod_probe:
+    terminating: "{{ pods.terminating }}"
+  when: pods.terminating | default('') | length > 0
+  delegate_to: "{{ plan.primary }}"
+  run_once: true
+  register: __pods_removed
+  ignore_errors: true
+  ignore_unreachable: true
+
 - name: Evaluate the checks
   quorum.kubeadm._verdict:
     step: cluster
     cluster: "{{ living.cluster | default(omit) }}"
-    pods: "{{ pods }}"
+    pods: "{{ pods | combine({'left_behind': __pods_removed.left_behind | default(__pods_removed.msg)} if __pods_removed is not skipped else {}) }}"
     extensions: "{{ extensions }}"
     charts: "{{ __charts }}"
     manifest: "{{ hostvars[plan.primary].__pod_network_compared | default({}) }}"

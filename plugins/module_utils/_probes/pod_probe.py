@@ -87,6 +87,7 @@ class Settings(NamedTuple):
     start: float
     settle: float
     families: Sequence[str] = ()
+    awaits_removal: bool = True
 
 
 def _labelled(place: Place) -> Place:
@@ -168,7 +169,7 @@ def stale(namespaces: Iterable[KubernetesObject], now: datetime) -> List[str]:
 def no_results() -> Dict[str, Any]:
     """The result of a probe that has not begun."""
     lists = ("pods", "connections", "dns", "services", "network_policies", "rejections")
-    return {**{name: [] for name in lists}, "not_admitted": False, "left_behind": "", "error": ""}
+    return {**{name: [] for name in lists}, "not_admitted": False, "terminating": "", "left_behind": "", "error": ""}
 
 
 def run(kubectl: Kubectl, places: Sequence[Place], settings: Settings) -> Dict[str, Any]:
@@ -188,7 +189,10 @@ def run(kubectl: Kubectl, places: Sequence[Place], settings: Settings) -> Dict[s
             break
         finally:
             try:
-                _clear(kubectl, place)
+                if place.temporary and not settings.awaits_removal and _begin_removal(kubectl, place.namespace):
+                    found["terminating"] = place.namespace
+                else:
+                    _clear(kubectl, place)
             except Refused as error:
                 left.append(str(error))
     else:
@@ -308,6 +312,11 @@ def try_all(
                 # In a large cluster, the first round alone takes longer.
                 deadline.renew()
     return [(targets[position], errors[position]) for position in sorted(errors)]
+
+
+def _begin_removal(kubectl: Kubectl, namespace: str) -> bool:
+    """Return whether the namespace is terminating or gone. The controller manager waits five seconds before it empties one."""
+    return kubectl.within(RESTART).attempt("delete", "namespace", namespace, "--ignore-not-found", "--wait=false").rc == 0
 
 
 def remove(kubectl: Kubectl, namespace: str) -> None:

@@ -155,12 +155,22 @@ class Answers:
             return Result(0, json.dumps({"kind": "List", "items": [running(0, "w1", "10.244.1.2"), running(1, "w2", "10.244.2.2")]}), "")
         return self.connect(call[-1]) if call[0] == "exec" else self.verb.get(call[0], OK)
 
-    def probe(self) -> dict[str, Any]:
+    def probe(self, awaits_removal: bool = True) -> dict[str, Any]:
         place = Place("quorum-verify-1", "quorum-verify-1", True)
-        return run(Kubectl("/admin.conf", Deadline(30), self.run), [place], Settings(["w1", "w2"], IMAGE, "cluster.local", 5, 0))
+        return run(Kubectl("/admin.conf", Deadline(30), self.run), [place], Settings(["w1", "w2"], IMAGE, "cluster.local", 5, 0, (), awaits_removal))
 
     def verbs(self) -> list[str]:
         return [" ".join(call[:3]) for call in self.calls if call[0] in ("apply", "delete")]
+
+
+def test_a_probe_that_does_not_wait_names_the_namespace_that_it_has_begun_to_delete():
+    answers = Answers()
+    found = answers.probe(awaits_removal=False)
+    assert (found["terminating"], found["error"], answers.calls[-1][:3]) == ("quorum-verify-1", "", ["delete", "namespace", "quorum-verify-1"])
+    refused = Answers(delete=Result(1, "", "Error from server (Forbidden): no"))
+    refused.verbs = list
+    found = refused.probe(awaits_removal=False)
+    assert found["terminating"] == "" and "could not be removed" in found["left_behind"]
 
 
 def test_a_network_that_works() -> None:
