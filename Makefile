@@ -100,10 +100,9 @@ molecule: setup ## Run the Molecule scenarios in containers
 	tests/run_molecule
 
 bench: setup-upgrade ## Run the benchmarks
-	.venv/bin/python bench/run
-	.venv/bin/python bench/run workers
-	.venv/bin/python bench/run reconfigure
-	.venv/bin/python bench/run answers
+	.venv/bin/python bench/playbooks
+	.venv/bin/python bench/pairs
+	.venv/bin/python bench/controller
 	.venv/bin/python bench/wave_choice
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60

@@ -1,5 +1,5 @@
 ---
-# Turns off what bare kubeadm lacks, so that the playbooks do the same work as the commands that they are compared with.
+# Turns off what bare kubeadm lacks, for the benchmarks that simulate nodes or measure drains.
 cluster_node_loss_budget: 0
 cluster_dns_on_every_node: false
 cluster_pods_use_endpoint: false

@@ -140,7 +140,7 @@ def test_upgrade_by_the_playbook(cluster):
 
 @NEEDS_UPGRADED
 def test_upgrade_by_kubectl(cluster):
-    """The workers' part, repeated as by `bench/run workers`: the commands copy, drain and restart the same, whichever version is there."""
+    """The workers' part, repeated as by `bench/pairs worker`: the commands copy, drain and restart the same, whichever version is there."""
     ignored = ",".join(CONTAINERS["cluster_ignore_preflight_errors"])
     with measured():
         for node in WORKERS:
