@@ -1,7 +1,9 @@
 """Test the built site in the installed Chromium: its links, its width on a phone, and the searches of searches.yml.
 
 pip install playwright pyyaml
-python tests/docsite/check_site.py ~/.cache/quorum.kubeadm/docsite/build/html
+python tests/docsite/check_site.py ~/.cache/quorum.kubeadm/docsite/build/html [SEARCH ...]
+
+With searches, it only prints the first three results of each.
 """
 
 from __future__ import annotations
@@ -20,7 +22,7 @@ import yaml
 from playwright.sync_api import Page, sync_playwright
 
 SEARCHES: dict[str, list[str]] = yaml.safe_load(Path(__file__).with_name("searches.yml").read_text(encoding="utf-8"))
-RESULTS = ".pagefind-ui__result-inner > .pagefind-ui__result-title a"
+RESULTS = "#results a"
 
 
 class Document(HTMLParser):
@@ -51,17 +53,25 @@ def broken_links(site: Path) -> Iterator[str]:
                 yield f"{path.relative_to(site)}: the link {link.geturl()} is broken"
 
 
+def internal_plugins(site: Path) -> Iterator[str]:
+    yield from (f"{path.relative_to(site)} is the page of an internal plugin" for path in site.glob("collection/_*.html"))
+
+
+def first_three(page: Page, query: str) -> list[str]:
+    page.goto("/docs/README.html")
+    page.fill("input[name=q]", query)
+    page.press("input[name=q]", "Enter")
+    page.wait_for_selector("#results[data-done]", state="attached")
+    paths = [urlsplit(link.get_attribute("href") or "").path for link in page.locator(RESULTS).all()[:3]]
+    return [path.removeprefix("/").removeprefix("docs/").removesuffix(".html") for path in paths]
+
+
 def failed_searches(page: Page) -> Iterator[str]:
     for query, answers in SEARCHES.items():
-        page.goto("/docs/README.html")
-        page.fill("input[name=q]", query)
-        page.press("input[name=q]", "Enter")
-        page.wait_for_selector(".pagefind-ui__message:has-text('result')")
-        page.wait_for_selector(".pagefind-ui__loading", state="detached")
-        found = [urlsplit(link.get_attribute("href") or "").path.removeprefix("/docs/").removesuffix(".html") for link in page.locator(RESULTS).all()]
+        found = first_three(page, query)
         rank = next((number for number, name in enumerate(found, 1) if name in answers), None)
         print(f"{rank or '-'}  {query}")
-        if not rank or rank > 3:
+        if not rank:
             yield f"the search for {query!r} finds {', '.join(found) or 'nothing'}"
 
 
@@ -74,16 +84,19 @@ def wide_pages(page: Page, site: Path) -> Iterator[str]:
 
 
 def main() -> int:
-    if len(sys.argv) != 2 or not Path(sys.argv[1], "search.html").exists():
+    if len(sys.argv) < 2 or not Path(sys.argv[1], "search.html").exists():
         sys.exit(__doc__)
-    site = Path(sys.argv[1]).resolve()
+    site, queries = Path(sys.argv[1]).resolve(), sys.argv[2:]
     with ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(QuietHandler, directory=str(site))) as server, sync_playwright() as playwright:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         page = playwright.chromium.launch(executable_path=shutil.which("chromium")).new_page(base_url=f"http://127.0.0.1:{server.server_port}")
         page.set_default_timeout(120_000)
-        problems = [*broken_links(site), *failed_searches(page), *wide_pages(page, site)]
+        for query in queries:
+            print(f"{query}: {', '.join(first_three(page, query)) or 'nothing'}")
+        problems = [] if queries else [*broken_links(site), *internal_plugins(site), *failed_searches(page), *wide_pages(page, site)]
         server.shutdown()
-    print("\n".join(problems) or "The links, the searches and the widths are right.")
+    if not queries:
+        print("\n".join(problems) or "The links, the searches and the widths are right.")
     return 1 if problems else 0
 
 

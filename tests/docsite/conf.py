@@ -30,6 +30,7 @@ html_additional_pages = {"index": "index.html", "search": "search.html"}
 html_static_path = ["static"]
 html_css_files = ["manual.css"]
 html_js_files = [("tables.js", {"defer": "defer"})]
+html_context = yaml.safe_load(Path(__file__).with_name("words.yml").read_text(encoding="utf-8"))
 html_copy_source = html_use_index = html_show_sphinx = False
 
 

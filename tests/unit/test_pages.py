@@ -63,6 +63,11 @@ def test_the_index_lists_every_page():
     assert sorted(f"docs/{link}" for link in listed) == sorted(set(MANUAL) - {"docs/README.md"})
 
 
+def test_the_search_has_keywords_for_each_page_about_a_task():
+    keywords = {f"docs/{page}.md" for page in yaml.safe_load((ROOT / "tests/docsite/words.yml").read_text(encoding="utf-8"))["keywords"]}
+    assert {page for page in MANUAL if page.startswith(("docs/install/", "docs/operations/", "docs/configuration/"))} <= keywords <= set(MANUAL)
+
+
 @pytest.mark.needs("git")
 def test_every_page_and_anchor_that_the_tree_names_exists():
     # One comment cites a page of containerd.
