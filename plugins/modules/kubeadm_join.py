@@ -167,6 +167,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
     unfinished,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.first_contact import without_back_off
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
@@ -254,7 +255,8 @@ def join(
                     reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
             if params["control_plane"]:
                 write_public(params["credentials"].get("ca_files") or {}, document, root)
-            result = kubeadm(runner, ["join"], [document])
+            with without_back_off(runner, root):
+                result = kubeadm(runner, ["join"], [document])
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
     patience = 0 if check_mode else start_limit(params["ready_timeout"], root)

@@ -13,6 +13,7 @@ import shutil
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Mapping, TypedDict
+from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import API_SLICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, snapshot_contents
@@ -351,10 +352,9 @@ def end(root: Path) -> None:
 
 
 def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
-    """Delete what is no longer true: the other control planes, the Lease and the marks of a procedure, and static pods.
+    """Delete what is no longer true: the other control planes, with their static pods and Leases, and the Lease and the marks of a procedure.
 
-    kubeadm refuses to let a control plane join by the name of one that reads Ready, and looks for etcd's members in the static pods, whose kubelets
-    write them anew.
+    kubeadm refuses to let a control plane join by the name of one that reads Ready, and looks for etcd's members in the static pods.
     """
     found = kubectl.objects("get", "nodes")
     nodes = [parse_node(node) for node in found]
@@ -362,11 +362,13 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
     finalizers.set_aside(kubectl, [node for node in found if node["metadata"]["name"] in gone])
     for name in gone:
         finalizers.delete_node(kubectl, name, grace=0)
-    kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
+    # The new controllers would wait until the Leases of the old ones have expired.
+    kubectl("--namespace=kube-system", "delete", "lease", LEASE, "kube-controller-manager", "kube-scheduler", "--ignore-not-found", "--wait=false")
     # That of cluster_pods_use_endpoint may lead to another cluster by now. With the input, it is written again.
     kubectl("--namespace=default", "delete", "endpointslice", API_SLICE, "--ignore-not-found")
-    # One request, and so one error instead of one for each pod.
-    kubectl("delete", "--raw", "/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0")
+    # One request, and so one error instead of one for each pod. This node's kubelet replaces its own; if it misses their deletion, it takes a minute or more.
+    others = urlencode({"labelSelector": "tier=control-plane", "fieldSelector": f"spec.nodeName!={own_name}", "gracePeriodSeconds": 0})
+    kubectl("delete", "--raw", f"/api/v1/namespaces/kube-system/pods?{others}")
     for name in [node["metadata"]["name"] for node in found if is_pending(node) and node["metadata"]["name"] not in gone]:
         kubectl.within()("taint", "node", name, f"{PENDING}-")
     for node in nodes:

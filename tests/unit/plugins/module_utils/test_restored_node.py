@@ -132,9 +132,9 @@ def test_the_past_is_forgotten() -> None:
     assert [call for call in calls if "delete" in call] == [
         "delete node cp2 --ignore-not-found --wait=false",
         "delete node cp3 --ignore-not-found --wait=false",
-        "--namespace=kube-system delete lease quorum.kubeadm --ignore-not-found",
+        "--namespace=kube-system delete lease quorum.kubeadm kube-controller-manager kube-scheduler --ignore-not-found --wait=false",
         "--namespace=default delete endpointslice kubernetes-endpoint --ignore-not-found",
-        "delete --raw /api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0",
+        "delete --raw /api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&fieldSelector=spec.nodeName%21%3Dcp1&gracePeriodSeconds=0",
     ]
     assert [call for call in calls if call.startswith("taint")] == ["taint node w1 quorum.kubeadm/drain-pending-"]
     # The snapshot was taken while a procedure had it out of service.
