@@ -92,5 +92,5 @@ def test_only_a_shipped_file_changes_the_code(tmp_path, monkeypatch):
     run("git", "init")
     uncommitted, code = commit("roles/node/tasks/main.yml")
     assert code and not uncommitted
-    assert commit("roles/node/README.md", "docs/page.md", "tests/long/run", "inventories/lab/hosts.yml") == (code, code)
+    assert commit("roles/node/README.md", "docs/README.md", "tests/long/run", "inventories/lab/hosts.yml") == (code, code)
     assert commit("plugins/modules/new.py")[1] not in ("", code)
