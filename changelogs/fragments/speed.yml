@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - Every playbook is faster, because modules start sooner on hosts, and the controller keeps the collection's compiled code in ``__pycache__``.
+  - Every playbook is faster, because modules start sooner on hosts.
   - restore - machines that match the inventory are no longer prepared again, and the first join no longer waits up to a minute for the restored control plane.
   - site and restore - a control plane joins sooner, because its kubelet is restarted once its API server is ready.
   - reconfigure, upgrade and the other rolling procedures - a visit leaves out the tasks that have nothing to do on the node.

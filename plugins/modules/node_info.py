@@ -815,9 +815,10 @@ def cloud_init_running(runner: Runner, root: Path = ROOT) -> bool:
 
 
 def patches(root: Path = ROOT) -> list[str]:
-    """Return the names of the patches that kubeadm finds on this node."""
+    """Return the names of the patches on this node. Those that are not wanted are deleted, so only plain files count."""
     directory = root / PATCHES
-    return sorted(entry.name for entry in directory.iterdir()) if directory.is_dir() else []
+    files = (entry for entry in directory.glob("[!.]*") if entry.is_file() and not entry.is_symlink())
+    return sorted(entry.name for entry in files)
 
 
 def why_not_ready(root: Path, server: ApiServer) -> str | None:

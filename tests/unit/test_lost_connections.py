@@ -131,6 +131,15 @@ def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: P
     assert done.code == 0 and done.calls["3"] == [*ENTER[1:4], *ENTER[1:4], "etcd_leader", "maintenance_gate"], done.output
 
 
+@pytest.mark.slow
+def test_a_host_that_does_not_answer_at_once_is_returned_to_service(tmp_path: Path) -> None:
+    """As after a reboot in a user's own play."""
+    leave = {"ansible.builtin.include_role": {"name": "quorum.kubeadm.node_maintenance", "tasks_from": "leave"}}
+    given = {"node_maintenance_node": "n1", "node_maintenance_serving": "s1", "node_maintenance_control_plane": False}
+    done = run(tmp_path, [{"hosts": "workers", "gather_facts": False, "any_errors_fatal": True, "vars": given, "tasks": [leave]}], inventory([1]))
+    assert done.code == 0 and done.calls["1"] == ["node_serving", "node_serving", "node_drain:left"], done.output
+
+
 GUARD = re.compile(r"not query\('quorum\.kubeadm\._lost_connections'(?:, '(.*)')?\)")
 GUARDED = [(path, task) for path in FILES for task in tasks(read(path)) if "block" in task and GUARD.fullmatch(str(task.get("when")))]
 ON_THE_CONTROLLER = ("assert", "debug", "fail", "set_fact")

@@ -116,12 +116,14 @@
   quorum.kubeadm._verdict:
     step: cluster
     cluster: "{{ living.cluster | default(omit) }}"
-    pods: "{{ pods | combine({'left_behind': __pods_removed.left_behind | default(__pods_removed.msg)} if __pods_removed is not skipped else {}) }}"
+    pods: "{{ pods | combine({'left_behind': __left_behind} if __left_behind else {}) }}"
     extensions: "{{ extensions }}"
     charts: "{{ __charts }}"
     manifest: "{{ hostvars[plan.primary].__pod_network_compared | default({}) }}"
     balancer: "{{ balancer_test_result | default({}) }}"
     provisional: "{{ __verify_provisional | default(false) }}"
+  vars:
+    __left_behind: "{{ pods.left_behind | default('') or __pods_removed.left_behind | default(__pods_removed.msg | default('')) }}"
   run_once: true
   register: verdict
   # What fails is printed with all that it returned; a verdict that there is says what is wrong in few words.

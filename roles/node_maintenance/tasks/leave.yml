@@ -2,6 +2,7 @@
 - name: Leave | Ask the node
   ansible.builtin.import_tasks: leave_ready.yml
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Leave | Wait for a host that is still starting
   ansible.builtin.include_tasks: leave_reconnect.yml

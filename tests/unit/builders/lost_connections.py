@@ -26,6 +26,7 @@ FOUND = {
     "system": {"packages": "deb", "id": "debian", "codename": "bookworm"},
     "state": "control_plane",
     "firewall": ["nftables"],
+    "kubelet_serving": {"approver": ""},
     "patches": [],
     "reboot_required": False,
     "kubelet": {"version": "1.36.5"},
@@ -47,7 +48,8 @@ INPUTS = {
     "install_source": "packages",
 }
 NODE = {
-    **dict.fromkeys(["init_configuration", "upgrade_configuration", "encryption", "marks"], {}),
+    **dict.fromkeys(["init_configuration", "upgrade_configuration", "encryption"], {}),
+    "marks": ["rack=a"],
     "control_plane": True,
     "runs_etcd": True,
     "version": "1.37.2",

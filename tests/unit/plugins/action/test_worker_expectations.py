@@ -20,7 +20,7 @@ from builders.host_differences import EL, member
 from builders.task_files import ROOT, included, read, tasks
 from builders.worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
 
-# Writes down what the host is asked. w2 has a patch too many.
+# Writes down what the host is asked.
 RECORDING = """
 import json, pathlib
 from ansible_collections.quorum.kubeadm.plugins.action import _host_differences
@@ -35,7 +35,7 @@ class ActionModule(_host_differences.ActionModule):
 
     def secretly(self, module, arguments, task_vars):
         self.asked.append([module, arguments.get("_calls", arguments)])
-        return {"differences": [], "files": [{"path": "old.yaml"}] * (task_vars["inventory_hostname"] == "w2")}
+        return {"differences": []}
 """
 # The inputs of all, the variables of w3, its system, and whether it is like the others.
 CASES = {
@@ -51,6 +51,7 @@ CASES = {
 def test_the_same_as_for_each_by_itself(tmp_path, case):
     inputs, own, system, is_alike = CASES[case]
     found = {host: member(node, system if host == "w3" else {}) for host, node in living().items()}
+    found["w3"]["patches"] = ["old.yaml"] * (case == "patches")
     hosts = {host: {**INPUTS, **inputs, **(own if host == "w3" else {})} for host in SIX}
     planned = {"plan": {**plan(found=found, cluster=CLUSTER, hosts=hosts), "package_managers": {}, "unnamed": []}}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": {host: {**hosts[host], "found": {"node": found[host]}} for host in WORKERS}}}))
@@ -71,7 +72,7 @@ def test_the_same_as_for_each_by_itself(tmp_path, case):
         together, alone = (json.loads((tmp_path / f"{host}.{way}").read_text()) for way in ("together", "alone"))
         assert together["shared"] is (host != "w3" or is_alike), re.findall(".*for each worker.*", done.stdout)
         assert together["asked"] == alone["asked"] != []
-        assert together["differences"] == alone["differences"] == ['run "Find obsolete patches"'] * (case == "patches" and host == "w2")
+        assert together["differences"] == alone["differences"] == ['run "Remove obsolete patches"'] * (case == "patches" and host == "w3")
 
 
 def sources(path):

@@ -346,6 +346,10 @@ def test_patches(node: Node) -> None:
     for name in ("kubeletconfiguration+merge.yaml", "kube-apiserver.json"):
         (root / "etc/kubernetes/quorum.kubeadm/patches").mkdir(parents=True, exist_ok=True)
         (root / "etc/kubernetes/quorum.kubeadm/patches" / name).touch()
+    # These are the owner's, and would be deleted.
+    (root / "etc/kubernetes/quorum.kubeadm/patches/old").mkdir()
+    (root / "etc/kubernetes/quorum.kubeadm/patches/.keep").touch()
+    (root / "etc/kubernetes/quorum.kubeadm/patches/etcd.json").symlink_to("kube-apiserver.json")
     assert node_info.node(False, answering(), root)["patches"] == ["kube-apiserver.json", "kubeletconfiguration+merge.yaml"]
 
 
