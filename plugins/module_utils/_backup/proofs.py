@@ -47,6 +47,11 @@ def read_proofs(root: Path) -> Proofs:
     return Proofs(**{name: str(stored[name]) for name in Proofs.__annotations__ if stored.get(name)})  # type: ignore[no-any-return,typeddict-item]
 
 
+def written_at(snapshot: Path) -> str:
+    """Return when a snapshot's file was written."""
+    return f"{datetime.fromtimestamp(snapshot.stat().st_mtime, timezone.utc):{TIME}}"
+
+
 def is_due(proofs: Proofs, now: datetime) -> bool:
     """A time in the future, as after a wrong clock, postpones nothing."""
     return "failed" in proofs or not f"{now - INTERVAL:{TIME}}" < proofs.get("proven", "") <= f"{now:{TIME}}"
@@ -58,7 +63,7 @@ def record(proof: Proof, snapshot: Path, root: Path, is_kept: bool = False) -> P
     proofs.pop("skipped", None)
     if proof["outcome"] == "proven":
         proofs.pop("failed", None)
-        proofs["proven"] = f"{datetime.fromtimestamp(snapshot.stat().st_mtime, timezone.utc):{TIME}}"
+        proofs["proven"] = written_at(snapshot)
         if is_kept:
             proofs["file"] = snapshot.name
     else:

@@ -10,13 +10,13 @@ import filecmp
 import json
 import os
 import shutil
-from datetime import datetime, timezone
 from pathlib import Path
 from typing import Mapping, TypedDict
 from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.addons import API_SLICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot, snapshot_contents
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import written_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates import shared_keys
@@ -230,7 +230,7 @@ def find(root: Path, path: str) -> FoundSnapshot:
     keys = staged / FILES if staged else _place_of_keys(root) or root
     found = FoundSnapshot(path=path, problem=None, taken=None, revision=None, ca_hash=None, ca_certificate=None)
     try:
-        found["taken"] = f"{datetime.fromtimestamp(file.stat().st_mtime, timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
+        found["taken"] = written_at(file)
         if not has_no_hash(path):
             found["sha256"] = etcd_snapshot.verify(file).sha256
             found["revision"] = etcd_snapshot.revision(file)

@@ -6,11 +6,10 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timezone
 from pathlib import Path
 from typing import TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import Proofs, read_proofs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import Proofs, read_proofs, written_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
@@ -49,8 +48,7 @@ def has_timer(found: ScheduledSnapshots) -> bool:
 
 def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
     """Tell whether there is a schedule, and what came of it."""
-    times = [path.stat().st_mtime for path in (root / DIRECTORY).glob("timer-*.db")]
-    last = f"{datetime.fromtimestamp(max(times), timezone.utc):%Y-%m-%dT%H:%M:%SZ}" if times else None
+    last = max(map(written_at, (root / DIRECTORY).glob("timer-*.db")), default=None)
     found = ScheduledSnapshots(scheduled=False, last=last, failed=False)
     if archived := (step_records.load(root / ARCHIVED) or {}).get("taken"):
         found["archived"] = str(archived)

@@ -52,7 +52,3 @@ class Row:
 
 def named(names: Iterable[str]) -> str:
     return abridged(list(names), SHOWN_NAMES)
-
-
-def counted(count: int, noun: str) -> str:
-    return f"{count} {noun}{'' if count == 1 else 's'}"

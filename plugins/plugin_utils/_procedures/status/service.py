@@ -10,7 +10,8 @@ from collections import Counter
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_REPAIR, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, counted, named
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import counted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _mebibytes, _member, _members, _room
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence, _is_member

@@ -14,7 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS, OFF_SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, counted, named
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import counted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, named
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _proofs, _snapshots, last_proven
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence, _is_member

@@ -6,23 +6,18 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.archive import TIME
+from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import written_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.snapshot_index import Name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.undelete.selection import Lacking, select
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import ModuleStep
-
-
-def _taken(path: Path) -> str:
-    return f"{datetime.fromtimestamp(path.stat().st_mtime, timezone.utc):{TIME}}"
 
 
 def _require_whole(path: Path) -> None:
@@ -36,7 +31,7 @@ def _require_whole(path: Path) -> None:
 
 def newest(directory: Path, wanted: Sequence[Name], cluster: str) -> dict[str, Any]:
     """Return `searched`, the times of the snapshots; `problems`; and `path` and `taken` if one has the objects."""
-    times = {path: _taken(path) for path in directory.glob("*.db")}
+    times = {path: written_at(path) for path in directory.glob("*.db")}
     result: dict[str, Any] = {"searched": sorted(times.values()), "problems": []}
     for path in sorted(times, key=times.__getitem__, reverse=True):
         try:
@@ -64,7 +59,7 @@ def main(module: AnsibleModule) -> None:
     except OSError as error:
         there = ", ".join(sorted(one.name for one in Path("/", DIRECTORY).glob("*.db"))) or "none"
         module.exit_json(changed=False, problem=f"cannot be read: {error.strerror}. The snapshots in /{DIRECTORY} there are: {there}")
-    module.exit_json(changed=False, selection=selection, taken=_taken(Path(path)))
+    module.exit_json(changed=False, selection=selection, taken=written_at(Path(path)))
 
 
 STEP = ModuleStep(
