@@ -68,7 +68,7 @@ def caching(compiler: Compiler, directory: str, writes: bool = True) -> Compiler
         entry = os.path.join(directory, hashlib.sha256(f"{sys.version} {sys.flags.optimize}\n".encode() + source).hexdigest())
         if code := _load(entry):
             # As importlib does for a .pyc file that has moved: each task's zip file has another path, by which a traceback finds its lines.
-            _imp._fix_co_filename(code, path)
+            _imp._fix_co_filename(code, path)  # type: ignore[attr-defined]
             return code
         code = compiler(path, source, *others, **named)
         if writes:

@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_l
 
 from builders.snapshot_retention import OF_A_CLUSTER, taken
 
-COPY, FILE = "ansible.builtin.copy", "ansible.builtin.file"
+FILE = "ansible.builtin.file"
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"
 SPEC = importlib.util.spec_from_file_location("etcd_snapshots_program", SOURCE)
 assert SPEC is not None and SPEC.loader is not None
@@ -154,7 +154,7 @@ def test_a_restore_keeps_a_dedicated_etcd_host_from_pruning_until_it_ends() -> N
     tasks = SOURCE.parents[3] / "playbooks/tasks/restore"
     begun, ended = yaml.safe_load((tasks / "control_planes.yml").read_text())[0]["block"], yaml.safe_load((tasks / "finish.yml").read_text())
     guard = program.UNFINISHED_RESTORE
-    writing = [task for task in begun if {str(guard), str(guard.parent)} & {*map(str, {**task.get(COPY, {}), **task.get(FILE, {})}.values())}]
+    writing = [task for task in begun for file in task.get("quorum.kubeadm.config_files", {}).get("files", []) if file["path"] == str(guard)]
     etcd_host = {"node": {"control_plane": False, "runs_etcd": True}, "__restore_staged": {"record": {}}}
-    assert [Environment().compile_expression(task["when"])(**etcd_host) for task in writing] == [True, True]
+    assert [Environment().compile_expression(task["when"])(**etcd_host) for task in writing] == [True]
     assert any(task.get(FILE) == {"path": str(guard), "state": "absent"} and "plan.etcd_hosts" in task.get("loop", "") for task in ended)
