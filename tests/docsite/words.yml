@@ -43,9 +43,10 @@ keywords:
   install/demo: quick start quickstart trial laptop local sandbox playground evaluate test Docker tutorial
   install/requirements: >-
     prerequisites hardware sizing size big large minimum CPU cores memory disk supported operating system OS distribution Ubuntu Debian RHEL Rocky Alma CentOS
-    versions ports open swap cgroup kernel SELinux arm64 Python
+    versions firewall ports open swap cgroup kernel SELinux arm64 Python
   install/first-cluster: >-
     install create new first set setup deploy bootstrap getting started quickstart HA high availability bare metal premises hosts.ini Galaxy sudo
+    example minimal sample inventory masters VIP
   install/endpoints: floating VIP HA high availability keepalived HAProxy kube-vip API address DNS name
   install/load-balancer: external existing own cloud F5 NLB ELB Azure GCP Hetzner OpenStack health check hairpin
   install/aws: Amazon EC2 VPC Terraform OpenTofu cloud
@@ -71,7 +72,7 @@ keywords:
   operations/status: healthy overview state summary working OK cron
   operations/monitoring: metrics dashboard alerting Alertmanager scrape exporter observability
   operations/alerts: runbook firing alarm pager Prometheus
-  operations/proxies: VIP VRRP failover move switch holder holds owner unreachable split brain duplicate stats
+  operations/proxies: VIP VRRP failover move switch holder holds owner unreachable responding ping route split brain duplicate stats
   operations/drill: chaos simulate failure HA resilience verify exercise Sonobuoy e2e
   operations/emergencies: >-
     outage incident
@@ -83,7 +84,7 @@ keywords:
   operations/backup: backup snapshot schedule automatic hourly retention S3 MinIO bucket NFS offsite remote copy save Velero
   operations/undelete: undelete accidentally mistake undo restore bring get back removed Deployment Secret ConfigMap PVC resource
   operations/restore: disaster recovery DR recover rebuild etcd snapshot all masters control planes lost gone controller laptop
-  configuration/inventory: hosts groups variables group_vars host_vars hosts.ini interface NIC China
+  configuration/inventory: example sample hosts groups variables group_vars host_vars hosts.ini interface NIC China
   configuration/kubernetes: API server kubelet scheduler kube-proxy extra args arguments options feature gates maxPods max pods kubeadm settings patches change
   configuration/manual-changes: hand edit edited overwritten reverted undone keep
   configuration/containerd: registry mirror own pull images cache Hub rate limit Harbor Nexus Artifactory login insecure container runtime CRI GPU NVIDIA
