@@ -29,7 +29,9 @@ def not_compared(plan: Mapping[str, Any], run: Sequence[str]) -> list[str]:
     """The hosts that have work in any case."""
     if plan["restore"]:
         # The machines of the cluster are prepared, although their control planes are made anew.
-        return [host for host in run if host not in (*plan["restore"]["replaced"], *(set(plan["nodes"]) - {plan["primary"], *plan["joining"]}))]
+        staying = set(plan["nodes"]) - {plan["primary"], *plan["joining"]}
+        prepared = staying | set(plan["restore"]["replaced"])
+        return [host for host in run if host not in prepared]
     return list(run) if plan["initialise"] or plan["etcd"]["joining"] else [*plan["joining"], *plan["registering"]]
 
 
