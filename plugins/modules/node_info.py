@@ -46,7 +46,7 @@ options:
     default: false
     version_added: 0.4.0
   reboot_hint:
-    description: Whether to ask C(needs-restarting) whether a reboot is required, and to count outdated daemons. C(/run/reboot-required) always counts.
+    description: Whether to ask C(needs-restarting) or RPM if a reboot is required, and to count outdated daemons. C(/run/reboot-required) always counts.
     type: bool
     default: false
   upgrade:
@@ -469,7 +469,7 @@ node:
       type: dict
       sample: {haproxy.service: [libcrypto.so.3, libssl.so.3]}
     reboot_required:
-      description: Whether the host asks for a reboot by C(/run/reboot-required); with O(reboot_hint) also by C(needs-restarting), or by an outdated daemon.
+      description: Whether the host asks for a reboot by C(/run/reboot-required); with O(reboot_hint) also by an RPM package, or by an outdated daemon.
       type: bool
     resolved:
       description:
@@ -673,6 +673,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software import da
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import read_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.reboot_hint import reboot_required
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.upgrade_trial import read_trial
 
@@ -759,12 +760,6 @@ def candidate(runner: Runner, root: Path = ROOT) -> str | None:
     # Quiet and from the cache: EL has no containerd of its own, and a repository that does not answer is not this module's business.
     found = runner(["dnf", "--quiet", "--cacheonly", "repoquery", "--latest-limit=1", "--queryformat=%{version}", "containerd"])
     return machine.parse_version(found.stdout) if found.rc == 0 else None
-
-
-def reboot_required(runner: Runner, ask: bool, root: Path = ROOT) -> bool:
-    """Return whether the host asks for a reboot: Debian's packages leave a file, EL's tool compares what runs with what is installed."""
-    # 1 says so (needs-restarting(1), --reboothint); without the tool it is 127.
-    return (root / "run/reboot-required").exists() or (ask and runner(["needs-restarting", "--reboothint"]).rc == 1)
 
 
 def from_dns(name: str) -> list[str]:
