@@ -14,7 +14,7 @@ DOCUMENTATION = r"""
 module: _package_manager
 short_description: Internal. Exempt daemons from automatic restarts, and renew repository keys
 author: Quorum contributors (@quorum)
-description: Exempts daemons from needrestart, and their packages from unattended-upgrades, also if these tools are installed later.
+description: Exempts daemons from needrestart, and their packages from unattended-upgrades and dnf-automatic. Only the last has to be installed already.
 options:
   daemons:
     description: The daemons to exempt, in addition to those that are exempt already.
@@ -46,6 +46,7 @@ EXAMPLES = r"""
 # See roles/containerd/tasks/rpm.yml.
 """
 
+import os
 import socket
 import time
 from functools import partial
@@ -60,7 +61,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls.logins import login_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, dnf_automatic, openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import (
@@ -141,7 +142,9 @@ def main() -> None:
                 wait_for_locks(Deadline(given["patience"]), ROOT)
             for key, text in of_rpm.items():
                 replace_in_rpm(key, text, run)
-    module.exit_json(changed=bool(edits or renewed), renewed=[key.repository for key in renewed], diff=[difference(file, found) for file, found in edits])
+    automatic = os.path.realpath(ROOT / dnf_automatic.AUTOMATIC)
+    diff = [difference(file, found, dnf_automatic.HIDDEN if file.path == automatic else None) for file, found in edits]
+    module.exit_json(changed=bool(edits or renewed), renewed=[key.repository for key in renewed], diff=diff)
 
 
 if __name__ == "__main__":

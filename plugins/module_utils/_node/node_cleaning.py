@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.leftovers.storage import Storage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import SUPER_ADMIN_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.dnf_automatic import AUTOMATIC, with_excluded
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.installation import configured_cri_socket
 
 ROOT = Path("/")
@@ -177,6 +178,10 @@ class Cleaning:
             change = set_entries(owner, [], (), str(self._root / HOSTS_FILE), str(self._root), self._check_mode)
             if change.edits:
                 self.changes.append(f"remove the lines of {owner} from /{HOSTS_FILE}")
+        automatic = (self._root / AUTOMATIC).resolve()
+        there = automatic.read_bytes().decode("latin-1") if automatic.is_file() else ""
+        if (without := with_excluded(there, [])) != there:
+            self._change(f"remove the excluded packages from /{AUTOMATIC}", atomic.rewrite, automatic, without.encode("latin-1"))
 
     def _remove_all(self, paths: Sequence[Path]) -> None:
         for point in node_remains.mounts_in(self._root, paths):

@@ -37,6 +37,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import HAPROXY_CERTIFICATES, MODULES, SYSCTLS, UPLOAD_SETTINGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.dnf_automatic import AUTOMATIC
 
 SYSTEMD = "etc/systemd/system"
 KUBELET = "kubelet.service"
@@ -111,7 +112,10 @@ STORED = {
         Stored("etc/quorum-kubeadm.nft etc/firewalld/policies/quorum-*.xml", "firewall rules"),
         Stored(" ".join(f"{SYSTEMD}/*.wants/{unit}" for unit in ("quorum-*", KUBELET, "haproxy.service", "keepalived.service")), "start units at boot"),
     ),
-    "lines": (Stored("etc/hosts etc/cloud/templates/hosts.*.tmpl etc/ufw/user*.rules", "names of the nodes and the endpoint, ufw's rules", "the hosts"),),
+    "lines": (
+        Stored("etc/hosts etc/cloud/templates/hosts.*.tmpl etc/ufw/user*.rules", "names of the nodes and the endpoint, ufw's rules", "the hosts"),
+        Stored(AUTOMATIC, "keeps dnf-automatic from updating daemons"),
+    ),
     # No patterns here: the role node_reset passes these to the module `file`.
     "software": (
         Stored("usr/bin/kubelet usr/bin/kubeadm usr/bin/kubectl usr/bin/crictl opt/cni/bin", "programs of Kubernetes"),

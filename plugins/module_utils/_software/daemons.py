@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, look, text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import REPLACED, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.dnf_automatic import AUTOMATIC, with_excluded
 
 NEEDRESTART = "etc/needrestart/conf.d/quorum-kubeadm.conf"
 UNATTENDED_UPGRADES = "etc/apt/apt.conf.d/99quorum-kubeadm-daemons"
@@ -36,12 +37,17 @@ def _override_of(daemon: str) -> str:
 
 
 def exemptions(daemons: Iterable[str], root: Path) -> list[TextFile]:
-    """Return the files that exempt these daemons and the collection's own. They are written whether or not the tools that read them are installed yet."""
+    """Return the files that exempt these daemons and the collection's own. Drop-ins are written whether or not the tools that read them are installed yet."""
     names = sorted(set(daemons))
     texts = {NEEDRESTART: [f"# {MANAGED}", _override("quorum-"), *map(_override_of, names)]}
     if (root / UNATTENDED_UPGRADES).parent.is_dir():
         texts[UNATTENDED_UPGRADES] = [f"// {MANAGED}", *(f'Unattended-Upgrade::Package-Blacklist:: "{DAEMONS[name]}$";' for name in names)]
-    return [TextFile(str(root / path), "".join(f"{line}\n" for line in lines), 0o644) for path, lines in texts.items()]
+    files = [TextFile(str(root / path), "".join(f"{line}\n" for line in lines), 0o644) for path, lines in texts.items()]
+    # Never created: RPM would then set the package's own file aside.
+    automatic = os.path.realpath(root / AUTOMATIC)
+    if (found := look(automatic)).content is not None:
+        files.append(TextFile(automatic, with_excluded(found.content, [one for name in names for one in _UPDATED.get(name, (name,))]), found.mode))
+    return files
 
 
 def exempt(root: Path) -> list[str]:

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_cleaning, node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.dnf_automatic import AUTOMATIC, with_excluded
 from ansible_collections.quorum.kubeadm.plugins.modules import node_reset
 
 from builders.authority import admin_conf, authority, served
@@ -236,6 +237,13 @@ def test_what_the_table_leaves_to_others_stays(host: Host) -> None:
     lay_out(host.root, dict.fromkeys(paths, ""))
     host.clean()
     assert paths - host.files == set()
+
+
+@pytest.mark.parametrize("added", ["", " nginx"])
+def test_dnf_automatic_loses_only_what_is_not_the_owners(host: Host, added: str) -> None:
+    lay_out(host.root, {AUTOMATIC: with_excluded("[base]\nexclude=kernel\n", ["haproxy"]).replace("haproxy", f"haproxy{added}")})
+    host.clean()
+    assert (host.root / AUTOMATIC).read_text() == "[base]\n" + (added and "excludepkgs=haproxy nginx\n") + "exclude=kernel\n"
 
 
 def test_a_second_run_finds_nothing(host: Host) -> None:

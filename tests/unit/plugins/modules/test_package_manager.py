@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import configparser
 import io
 import os
 import shutil
@@ -74,6 +75,23 @@ def test_exemptions_add_up(run_module, root):
     assert daemons.exempt(root) == ["haproxy", "kubelet"] and not run_module("_package_manager", daemons=["kubelet"])["changed"]
     (root / daemons.UNATTENDED_UPGRADES).unlink()
     assert not daemons.exempt(root)
+
+
+@pytest.mark.parametrize(
+    ("owners", "name"), [("", "excludepkgs"), ("[base]\nexclude = kernel*\n[emitters]\n", "excludepkgs"), ("[base]\nexcludepkgs=haproxy\n", "exclude")]
+)
+def test_dnf_automatic_keeps_the_owners_settings(run_module, root, owners, name):
+    file, before = root / "etc/dnf/automatic.conf", f"[email]\nemail_password = hunter2\n{owners}"
+    run_module("_package_manager", daemons=["haproxy"])
+    assert not file.exists()
+    file.parent.mkdir()
+    file.write_text(before)
+    file.chmod(0o600)
+    assert not daemons.exempt(root) and "hunter2" not in str(run_module("_package_manager", daemons=["containerd", "haproxy"]))
+    base = configparser.ConfigParser()
+    base.read(file)
+    assert base["base"][name] == "containerd containerd.io haproxy" and set(before.splitlines()) < set(file.read_text().splitlines())
+    assert file.stat().st_mode & 0o777 == 0o600 and not run_module("_package_manager", daemons=["haproxy"])["changed"]
 
 
 @pytest.mark.parametrize("state", ["expired", "due"])
