@@ -46,6 +46,10 @@ options:
     description: How a node's own address is found, as Calico's C(IP_AUTODETECTION_METHOD). Empty leaves it to the manifest.
     type: str
     default: ""
+  mtu:
+    description: The MTU of tunnels and new pods. A change restarts C(calico-node). V(0) leaves it to the manifest.
+    type: int
+    default: 0
   kubernetes_version:
     description: The cluster's version. When given, a pair that upstream does not test is warned of.
     type: str

@@ -97,7 +97,13 @@ def test_it_is_verified_and_unchanged_and_enforces_a_network_policy(cluster):
     (pool,) = client.get("ippools.crd.projectcalico.org")["items"]
     assert (pool["spec"]["cidr"], pool["spec"]["vxlanMode"]) == ("10.244.0.0/16", "Always")
     assert_converged(cluster)
+    cluster.inventory.update(cluster_calico_mtu=1300)
+    cluster.run("apply")
+    assert {node.read("/sys/class/net/vxlan.calico/mtu").strip() for node in NODES} == {"1300"}
+    assert json.loads(W1.read("/etc/cni/net.d/10-calico.conflist"))["plugins"][0]["mtu"] == 1300
     assert_policy_is_enforced(W1)
+    cluster.inventory.describe(CALICO)
+    cluster.run("apply")
 
 
 @pytest.mark.needs(CALICO, reusable=True)

@@ -23,7 +23,8 @@ HOST = {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python
 
 def calls(directory, network, **own):
     """The modules and their arguments, of a check for edits and then an installation."""
-    made = plan(inputs={"cluster_pod_network": "calico", "cluster_calico_encapsulation": "ipip", "cluster_calico_image_registry": "r.example.org/calico"})
+    calico = {"cluster_calico_encapsulation": "ipip", "cluster_calico_image_registry": "r.example.org/calico", "cluster_calico_mtu": 1400}
+    made = plan(inputs={"cluster_pod_network": "calico", **calico})
     inputs = {**made["inputs"], "pod_network": network, "pod_network_manifests": [MANIFEST]}
     variables = {"plan": {**made, "inputs": inputs, "calico_manifest": MANIFEST}, "living": {"cluster": {"reachable": True}}}
     tasks = [
@@ -44,6 +45,7 @@ def calls(directory, network, **own):
 def test_calico_is_compared_with_what_the_role_applies_and_gets_its_pings_before_the_wait(tmp_path, own):
     (_unused, images), (_unused, compared), (_unused, applied), (_unused, pings), (last, wait) = calls(tmp_path, "calico", **own)
     assert compared["definitions"] == applied["definitions"] != []
+    assert '"veth_mtu": "1400"' in json.dumps(applied["definitions"])
     assert images["definitions"] == [one for one in applied["definitions"] if one["kind"] != "CustomResourceDefinition"]
     assert pings["ping_budgets"] and (last, wait["workloads"]) == ("wait_for_cluster", WORKLOADS)
 

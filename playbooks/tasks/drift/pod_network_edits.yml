@@ -12,6 +12,7 @@
                                           encapsulation=plan.inputs.calico_encapsulation,
                                           backend=plan.inputs.calico_backend,
                                           image_registry=plan.inputs.calico_image_registry,
+                                          mtu=plan.inputs.calico_mtu or 0,
                                           address_detection=calico_address_detection | default('kubernetes-internal-ip')) }}
   block:
     - name: Check whether Calico's manifest has other images

@@ -11,6 +11,7 @@
     calico_encapsulation: "{{ plan.inputs.calico_encapsulation }}"
     calico_backend: "{{ plan.inputs.calico_backend }}"
     calico_image_registry: "{{ plan.inputs.calico_image_registry }}"
+    calico_mtu: "{{ plan.inputs.calico_mtu or 0 }}"
     calico_wait: false
     calico_timeout: "{{ plan.inputs.pod_network_timeout }}"
     calico_edits: "{{ 'overwrite' if plan.words.discard_settings | default(false, true) | bool else 'defer' if 'restore' in plan.words else 'keep' }}"

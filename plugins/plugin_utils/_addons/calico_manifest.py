@@ -47,6 +47,7 @@ UPSTREAM_IMAGE = re.compile(r"^(?:(?:docker|quay)\.io/)?calico/(?P<image>[^/]+)$
 BIRD_CHECK = re.compile(r"^--?bird-(?:live|ready)$")
 # The manifest's CNI configuration is JSON but for this unquoted placeholder.
 MTU = "__CNI_MTU__"
+MTU_ANNOTATION = "quorum.kubeadm/mtu"
 
 # Kubernetes minors that upstream tests a Calico release with.
 TESTED: Dict[Tuple[int, int], Tuple[int, int]] = {(3, 30): (31, 35), (3, 31): (32, 35), (3, 32): (34, 36), (3, 33): (35, 37)}
@@ -62,6 +63,7 @@ class CalicoSettings(NamedTuple):
     backend: str = "auto"
     image_registry: str = ""
     address_detection: str = ""
+    mtu: int = 0
 
 
 def edit_calico(documents: Sequence[Dict[str, Any]], settings: CalicoSettings) -> List[Dict[str, Any]]:
@@ -84,6 +86,11 @@ def edit_calico(documents: Sequence[Dict[str, Any]], settings: CalicoSettings) -
         container.set_variable("CALICO_IPV4POOL_CIDR", ipv4, new=True)
     if ipv6:
         _use_ipv6(config, container, settings, encapsulation, ipv6, only=not ipv4)
+    if settings.mtu:
+        config.set(str(settings.mtu), "data", "veth_mtu")
+        # calico-node reads the ConfigMap only when it starts, so its pods have to change with it.
+        metadata = node.get("spec", "template", "metadata")
+        metadata["annotations"] = {**(metadata.get("annotations") or {}), MTU_ANNOTATION: str(settings.mtu)}
     if settings.image_registry:
         _check_registry(edited)
         _set_registry(edited, settings.image_registry.rstrip("/"))

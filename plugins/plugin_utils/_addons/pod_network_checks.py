@@ -23,6 +23,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bund
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.logins import restored, written
 
+IPV6_MTU = 1280
+# The bytes that an encapsulation adds to a packet, over IPv4.
+HEADERS = {"vxlan": 50, "ipip": 20}
+
 
 def _names_calico(situation: Situation) -> str:
     """The input that says which manifest of Calico is taken."""
@@ -150,3 +154,18 @@ def check_pools(situation: Situation) -> Iterator[Problem]:
                 f"write the cluster's value, or change the pool by `kubectl patch ippools.crd.projectcalico.org {pool['name']} --type merge --patch '{patch}'` "
                 "and run again at once: until that run has ended, pods on different nodes may not reach each other",
             )
+
+
+def check_mtu(situation: Situation) -> Iterator[Problem]:
+    """With too large an MTU, everything starts and only large packets are lost. The modes for crossing subnets may need no tunnel."""
+    inputs, name = situation.inputs, "cluster_calico_mtu"
+    if inputs.pod_network != "calico" or not (mtu := inputs.calico_mtu):
+        return
+    if mtu < IPV6_MTU and any(":" in subnet for subnet in inputs.pod_subnets):
+        yield Problem(name, f"is {mtu}, but IPv6 needs {IPV6_MTU}", f"write {IPV6_MTU} or more")
+    header = HEADERS.get(inputs.calico_encapsulation, 0)
+    sizes = [(one.get("mtu"), host.host) for host in situation.nodes if host.found for one in host.found["interfaces"] if one["name"] == host.interface]
+    size, host = min((pair for pair in sizes if pair[0]), default=(0, ""))
+    if size and mtu + header > size:
+        wrong = f"is {mtu}, but the interface of {host} carries {size} bytes" + (f", of which the tunnel needs {header}" if header else "")
+        yield Problem(name, wrong, f"write {size - header} or less")

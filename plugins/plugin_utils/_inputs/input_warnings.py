@@ -61,7 +61,7 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
     "cluster_pod_network: manifests": (lambda situation: situation.inputs.pod_network == "manifests", "pod_network_manifests pod_network_workloads"),
     "cluster_pod_network: calico": (
         lambda situation: situation.inputs.pod_network == "calico",
-        "calico_version calico_manifest calico_encapsulation calico_backend calico_image_registry",
+        "calico_version calico_manifest calico_encapsulation calico_backend calico_image_registry calico_mtu",
     ),
     "cluster_pod_network: cilium or flannel": (
         lambda situation: is_chart(situation.inputs),

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
     _controller_path_or_url,
     _controller_paths_or_urls,
     _image_repository,
+    _mtu,
     _positive,
     _url,
     _word,
@@ -89,7 +90,8 @@ class NetworkInputs:
     )
     calico_version: str = option(
         "3.32.1",
-        "Calico release to install, unless `cluster_calico_manifest` is set. Without this input, a cluster that has a later release keeps it.",
+        "Calico release to install, unless `cluster_calico_manifest` is set. Without this input, a cluster that has a later release keeps it, "
+        "and `apply` raises it for an upgrade that needs a later one.",
         check=_calico_version,
         spelling=without_v,
     )
@@ -104,6 +106,7 @@ class NetworkInputs:
         "auto", "Calico's networking backend. `auto` selects `vxlan` for the VXLAN encapsulations, and `bird` for the others.", choices=BACKENDS
     )
     calico_image_registry: str = option("", "Registry of Calico's images. Not set: the registry in the manifest.", check=_calico_registry)
+    calico_mtu: int | None = option(None, "MTU of Calico's tunnels and of new pods. Not set: that of the manifest, where upstream's detects it.", check=_mtu)
 
 
 @dataclass(frozen=True)

@@ -26,6 +26,7 @@ OF_ROLES = {
     "calico_encapsulation": "calico_encapsulation",
     "calico_image_registry": "calico_image_registry",
     "calico_manifest": "calico_manifest",
+    "calico_mtu": "calico_mtu",
     "calico_version": "calico_version",
     "cgroup_driver": "containerd_systemd_cgroup",
     "containerd_config": "containerd_config",

@@ -242,6 +242,11 @@ def _absolute(path: str) -> str:
     return f"~/{rest}"
 
 
+def _mtu(value: int) -> Iterator[Fault]:
+    if not 576 <= value <= 65535:
+        yield f"{value} is not an MTU", "write a number of bytes from 576 to 65535"
+
+
 def _calico_registry(value: str) -> Iterator[Fault]:
     """Where the images are, without their `calico/` (UPSTREAM_IMAGE in calico_manifest.py)."""
     yield from _registry(value)

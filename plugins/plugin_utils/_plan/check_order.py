@@ -8,7 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_checks import check_calico, check_kube_proxy, check_pod_network, check_pools
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.pod_network_checks import (
+    check_calico,
+    check_kube_proxy,
+    check_mtu,
+    check_pod_network,
+    check_pools,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.release_checks import check_charts, check_pod_network_hosts, check_same_pod_network
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._backup.upload_checks import check_uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -129,6 +135,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("machines", check_repository),
     ("machines", package_checks.check_packages),
     ("building", check_pod_network),
+    ("building", check_mtu),
     ("building", check_same_pod_network),
     ("building", check_pod_network_hosts),
     ("building", check_charts),

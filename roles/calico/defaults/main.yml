@@ -20,6 +20,9 @@ calico_backend: auto
 # What stands in place of quay.io/calico before the images' names. Empty: upstream's registry.
 calico_image_registry: ""
 
+# The MTU of tunnels and new pods. 0: the manifest's.
+calico_mtu: 0
+
 # How a node finds its own address. The kubelet's is the one that suits hosts with several networks.
 calico_address_detection: kubernetes-internal-ip
 

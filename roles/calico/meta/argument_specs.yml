@@ -40,6 +40,10 @@ argument_specs:
         description: The prefix that replaces C(quay.io/calico) and C(docker.io/calico) in image names. Empty keeps upstream's.
         type: str
         default: ""
+      calico_mtu:
+        description: The MTU of tunnels and new pods. A change restarts C(calico-node). V(0) keeps the manifest's setting.
+        type: int
+        default: 0
       calico_address_detection:
         description: How a node detects its address, as Calico's C(IP_AUTODETECTION_METHOD). Empty keeps the manifest's setting.
         type: str

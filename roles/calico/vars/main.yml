@@ -10,4 +10,5 @@ __calico_definitions: >-
                                       backend=calico_backend,
                                       image_registry=calico_image_registry,
                                       address_detection=calico_address_detection,
+                                      mtu=calico_mtu | int,
                                       kubernetes_version=calico_kubernetes_version) }}

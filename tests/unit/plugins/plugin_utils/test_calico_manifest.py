@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 import json
 from collections.abc import Callable, Iterator
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +26,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.calico_mani
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons.manifest_source import parse_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
+
+from builders.cluster_plan import request
 
 # The scenario's manifest has upstream's shape.
 ROOT = Path(__file__).parents[4]
@@ -344,3 +348,31 @@ def test_upstreams_other_manifests_are_refused(documents: Documents, variable: d
         edit_calico(documents, CalicoSettings())
     node(documents)["env"][-1] = {"name": "FELIX_BPFENABLED", "value": "false"}
     edit_calico(documents, CalicoSettings())
+
+
+def test_another_mtu_restarts_calico_node(documents: Documents) -> None:
+    edited = [edit_calico(documents, CalicoSettings(mtu=mtu)) for mtu in (0, 1350, 1400)]
+    assert [find(one, "ConfigMap", "calico-config")["data"]["veth_mtu"] for one in edited] == ["0", "1350", "1400"]
+    templates = [find(one, "DaemonSet", "calico-node")["spec"]["template"] for one in edited]
+    assert len(set(map(json.dumps, templates))) == 3
+    assert "annotations" not in templates[0]["metadata"]
+
+
+@pytest.mark.parametrize(
+    ("inputs", "refusal"),
+    [
+        ({"cluster_calico_mtu": 1450}, ""),
+        ({"cluster_calico_mtu": 1451}, "write 1450 or less"),
+        ({"cluster_calico_mtu": 1481, "cluster_calico_encapsulation": "ipip"}, "write 1480 or less"),
+        ({"cluster_calico_mtu": 1500, "cluster_calico_encapsulation": "none"}, ""),
+        ({"cluster_calico_mtu": 1230}, ""),
+        ({"cluster_calico_mtu": 1230, "cluster_pod_subnets": ["10.244.0.0/16", "fd00:10:244::/56"]}, "IPv6 needs 1280"),
+        ({"cluster_calico_mtu": 140}, "from 576 to 65535"),
+    ],
+)
+def test_calicos_mtu_has_to_fit_the_nodes(inputs: dict[str, Any], refusal: str) -> None:
+    asked = request(inputs=inputs)
+    for found in asked.found.values():
+        found["interfaces"] = [{**one, "mtu": 1500} for one in found["interfaces"]]
+    with pytest.raises(RefusedPlan, match=refusal) if refusal else nullcontext():
+        make_plan(asked)
