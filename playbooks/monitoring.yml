@@ -20,6 +20,10 @@
           quorum.kubeadm.apply_manifests:
             definitions: "{{ lookup('quorum.kubeadm.manifest_documents', playbook_dir ~ '/../roles/metrics/files/access.yml') }}"
 
+        - name: Renew a token of an earlier key
+          quorum.kubeadm._addons:
+            metrics_token: {}
+
         - name: Read the token
           # No module reads objects.
           ansible.builtin.command:

@@ -37,6 +37,9 @@ options:
         type: float
         default: 120
       kubeconfig: *kubeconfig
+  metrics_token:
+    description: Have the token of Prometheus issued again if another key signs tokens now.
+    type: dict
   used_images_info:
     description: Read which images a cluster's workloads use.
     type: dict
@@ -76,6 +79,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.steps import calico_info, dns_spread, wait_for_addons
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps import run_step
+from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.steps import metrics_token
 from ansible_collections.quorum.kubeadm.plugins.module_utils._upgrade.steps import used_images_info
 
 
@@ -85,6 +89,7 @@ def main() -> None:
         AnsibleModule,
         calico_info=calico_info.STEP,
         dns_spread=dns_spread.STEP,
+        metrics_token=metrics_token.STEP,
         used_images_info=used_images_info.STEP,
         wait_for_addons=wait_for_addons.STEP,
     )

@@ -223,6 +223,14 @@ def test_monitoring_needs_one_input(cluster, tmp_path):
     cluster.inventory.update(cluster_metrics_networks=[f"{machines.NETWORK.addresses}1"])
     cluster.run("site")
     cluster.run("monitoring", monitoring_output=tmp_path)
+    token = (tmp_path / "kubernetes/token").read_text()
+    cluster.run("monitoring", monitoring_output=tmp_path)
+    assert (tmp_path / "kubernetes/token").read_text() == token
+    # The header {"kid":"old"}.
+    stale = '--patch={"stringData": {"token": "eyJraWQiOiJvbGQifQ.e30.c2ln"}}'
+    client.kubectl("patch", "secret/quorum-metrics", "--namespace=kube-system", stale)
+    cluster.run("monitoring", monitoring_output=tmp_path)
+    assert (tmp_path / "kubernetes/token").read_text().partition(".")[0] == token.partition(".")[0]
     jobs = load(tmp_path / "kubernetes/prometheus.yml")["scrape_configs"]
     targets = [target for job in jobs for group in job["static_configs"] for target in group["targets"]]
     assert {target.rpartition(":")[0] for target in targets} == {node.address for node in NODES}

@@ -35,11 +35,12 @@ _SEARCHED = {
 }
 # As kube-vip and cloud controllers mount them.
 _OF_NODE = re.compile(r"^/etc/kubernetes(/?|/pki(/.*)?|/[^/]+\.conf)$|kubeconfig")
-# Kubernetes or the rotation updates these.
+# Kubernetes, the rotation or `monitoring` updates these.
 _MAINTAINED = {
     ("ConfigMap", "kube-public", "cluster-info"),
     ("ConfigMap", "kube-system", "extension-apiserver-authentication"),
     ("Secret", "kube-system", "kubeadm-certs"),
+    ("Secret", "kube-system", "quorum-metrics"),
 }
 
 

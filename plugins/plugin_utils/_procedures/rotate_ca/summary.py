@@ -108,10 +108,12 @@ def closing(situation: Situation) -> list[str]:
         ),
         *([f"Give your own etcd clients new certificates, and the CA file {situation.certificates_dir}/etcd/ca.crt."] if ETCD in step.names else []),
     ]
+    renew = f"If Prometheus has a token of the {old} key, run `ansible-playbook quorum.kubeadm.monitoring`, and give it the new file `token`."
+    token = [renew] if SERVICE_ACCOUNT in step.names and situation.inputs.metrics_networks else []
     if step.kind in (DISTRUST, REVIVE):
         done = f"The rotation of {what} {'is complete' if old == 'old' else 'was reverted'}. The {old} credentials no longer work."
         notices = [*outside, left_behind_notice(situation, "")] if step.kind == REVIVE else []
-        return [done, *filter(None, notices), "Take a new backup with `ansible-playbook quorum.kubeadm.snapshot`."]
+        return [done, *filter(None, notices), *token, "Take a new backup with `ansible-playbook quorum.kubeadm.snapshot`."]
     if step.kind == WAIT and step.rotation and is_irreversible(step.rotation, situation.request.found):
         return [f"Stage 3 did not finish: some hosts still accept the {old} credentials. To continue, run `{COMMAND} -e {FINISH}=yes`."]
     restart = f" -e {RESTART_PODS}=yes" if affects_workers(step.names) else ""
@@ -119,6 +121,7 @@ def closing(situation: Situation) -> list[str]:
         f"Stage 2 of 3 is complete: credentials are now issued with the {new} {_kinds(step.names)}. "
         f"The {old} credentials still work until you finish the rotation.",
         *(outside if old == "old" else []),
+        *token,
         f"To finish the rotation, run `{COMMAND} -e {FINISH}=yes{restart}`.",
         *([f"To revert it instead, run `{COMMAND} -e {REVERT}=yes`."] if old == "old" else []),
     ]

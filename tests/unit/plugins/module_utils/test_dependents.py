@@ -157,3 +157,8 @@ def test_a_static_pod_with_credentials_of_its_node_is_listed(pod, path, count):
     pod["metadata"].update(name="kube-vip-w1", annotations={"kubernetes.io/config.mirror": "a"})
     pod["spec"]["volumes"] = [{"hostPath": {"path": path}}]
     assert len(search(pods=[pod])[0]) == count
+
+
+def test_the_token_that_monitoring_renews_is_no_dependent():
+    secrets = [named("quorum-metrics", namespace, type=TOKEN_TYPE, data={"token": encoded(TOKEN)}) for namespace in ("kube-system", "copied")]
+    assert [one["namespace"] for one in search(secrets=secrets)[1]] == ["copied"]

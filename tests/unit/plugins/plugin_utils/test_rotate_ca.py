@@ -18,9 +18,9 @@ from builders.company import ROOT, Issued
 from builders.rotate_ca import FINISH, NEW, RECORD, REVERT, authority, cluster
 
 
-def plan(state, words=None, procedure="rotate_ca", run=SIX):
+def plan(state, words=None, procedure="rotate_ca", run=SIX, inputs=None):
     found = {host: one if host in (*run, *CONTROL_PLANES) else None for host, one in state["found"].items()}
-    return make_plan(prepared(request(procedure=procedure, words=words, run=run, found=found, cluster=state["cluster"]), None))
+    return make_plan(prepared(request(procedure=procedure, words=words, run=run, inputs=inputs, found=found, cluster=state["cluster"]), None))
 
 
 @pytest.mark.parametrize(
@@ -186,6 +186,12 @@ def test_a_worker_that_is_down_gets_advice_that_has_an_effect(names, commands):
 def test_the_command_for_the_last_stage_restarts_pods_that_need_it(names, options):
     closing = plan(cluster(), {"rotate": names})["closing"]
     assert f"To finish the rotation, run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate_finish=yes{options}`." in closing
+
+
+@pytest.mark.parametrize(("names", "networks", "is_told"), [("all", ["192.0.2.40"], True), ("cluster", ["192.0.2.40"], False), ("all", [], False)])
+def test_a_new_service_account_key_asks_for_a_new_token_of_prometheus(names, networks, is_told):
+    closing = plan(cluster(), {"rotate": names}, inputs={"cluster_metrics_networks": networks})["closing"]
+    assert any("quorum.kubeadm.monitoring" in line for line in closing) is is_told
 
 
 def test_the_plan_says_what_each_new_authority_is():
