@@ -111,6 +111,10 @@
       ansible.builtin.meta: end_play
       when: __site_is_first | default(false)
 
+    - name: Try the uploads
+      ansible.builtin.include_tasks: tasks/nodes/first_upload.yml
+      when: plan.inputs.snapshot_destination | length > 0
+
     - name: Detect drift in kubeadm's files
       ansible.builtin.include_tasks: tasks/drift/files.yml
       when: inventory_hostname not in __site_scope.hosts.unchanged

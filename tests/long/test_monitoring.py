@@ -152,12 +152,14 @@ def test_a_failed_upload_is_reported_and_deletes_nothing(scraped):
     first, second, third = CONTROL_PLANES
     wrong = {**S3, "secret_access_key": S3["secret_access_key"] + "!"}
     uploading(scraped)
+    assert archives()
     for _upload in range(3):
+        # Within ten seconds, the last archive counts as the new one.
+        time.sleep(11)
         before = archives()
         in_parallel(lambda node: node.run("systemctl", "start", UPLOADS), CONTROL_PLANES)
         assert len(set(archives()) - set(before)) == 1
-        # Within ten seconds, the last archive counts as the new one.
-        time.sleep(11)
+    time.sleep(11)
 
     with failing_upload(scraped, first, "unreachable|no route"):
         first.run("ip", "route", "add", "unreachable", SERVER.address)

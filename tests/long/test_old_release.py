@@ -130,4 +130,8 @@ def test_an_uploaded_archive_is_restored_from_an_earlier_bundle(cluster, tmp_pat
     cluster.inventory.update(cluster_bundle_path=str(bundles.listed_by(export("9e237d35", tmp_path / "lister"), tmp_path / "bundle")))
     cluster.run("restore", restore="newest", restore_identity=tmp_path / "key")
     assert {"before", "after"} & set(client.names("configmaps")) == {"before"}
+    assert len(services.rclone("lsf", f":s3:{services.BUCKET}/earlier").split()) == 1
+    cluster.inventory.update(cluster_snapshot_destination=f"s3://{services.BUCKET}/later")
+    cluster.run("site")
+    assert len(services.rclone("lsf", f":s3:{services.BUCKET}/later").split()) == 1
     checks.assert_idle(SMALL)

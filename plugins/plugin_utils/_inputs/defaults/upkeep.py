@@ -74,7 +74,7 @@ def _backups(situation: Situation) -> Iterator[Protection]:
     if _has_foreign_etcd(situation):
         yield off(BACKUPS, "someone else operates etcd, and has to take its snapshots")
     elif not schedule:
-        yield off(BACKUPS, "lost data of etcd cannot be restored; remove cluster_snapshot_schedule, and run `site`")
+        yield off(BACKUPS, f"lost data of etcd cannot be restored; remove cluster_snapshot_schedule, and {situation.run_apply}")
     else:
         lacking = [host.host for host in situation.etcd_members if host.found and not has_timer(host.found["snapshots"])]
         what = f"{schedule} etcd snapshots" if schedule.endswith("ly") else f"etcd snapshots ({schedule})"
@@ -112,7 +112,7 @@ def _renewal(situation: Situation) -> Iterator[Protection]:
     if _has_external_ca(situation):
         yield off(RENEWAL, "the control planes have no ca.key; renew the certificates with your own CA before they expire")
     elif not situation.inputs.renewal_schedule:
-        yield off(RENEWAL, "the cluster stops when its certificates expire; remove cluster_renewal_schedule, and run `site`")
+        yield off(RENEWAL, f"the cluster stops when its certificates expire; remove cluster_renewal_schedule, and {situation.run_apply}")
     else:
         lacking = [host.host for host in situation.with_kubelet if host.found and not ("renewal" in host.found and host.found["renewal"]["installed"])]
         yield from _timer(situation, RENEWAL, "cluster_renewal_schedule", lacking, "each host renews its certificates before they expire")
@@ -139,6 +139,9 @@ def _defragmentation(situation: Situation) -> Protection:
 
 def protections(situation: Situation) -> Iterator[Protection]:
     yield from _backups(situation)
-    yield _off_site(situation)
+    # This run makes the first upload, and reports it itself.
+    uploads = situation.inputs.snapshot_destination and situation.request.procedure.gives_steps and not situation.request.restoration
+    if not uploads or any(_ages(situation)):
+        yield _off_site(situation)
     yield from _renewal(situation)
     yield _defragmentation(situation)

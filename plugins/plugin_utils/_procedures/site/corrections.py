@@ -30,6 +30,7 @@ ON_HOSTS = {
     "restore root's kubeconfig, or clean up after an interrupted kubeadm init": ("kubeadm_init_result",),
     "set up the approver of kubelet certificates": ("__kubelet_certificates_account", "__kubelet_certificates_written"),
     "remove the approver of kubelet certificates": ("__kubelet_certificates_stopped", "__kubelet_certificates_deleted", "__kubelet_certificates_removed"),
+    "upload an archive": ("__site_upload",),
 }
 POD_NETWORK = ("calico_result", "__site_calico_pings", "__manifests_applied")
 FETCHED, REVOKED, SPREAD = "__kubeadm_init_fetched", "__site_revoked", "__site_spread"

@@ -36,6 +36,7 @@ def corrected(made, *changed):
         ("w1 __site_revoked", ["the cluster revoke the join credentials of an earlier run"]),
         ("cp1 kubeadm_init_result", ["cp1 restore root's kubeconfig, or clean up after an interrupted kubeadm init"]),
         ("cp2 __kubelet_certificates_written", ["cp2 set up the approver of kubelet certificates"]),
+        ("cp2 __site_upload", ["cp2 upload an archive"]),
         ("cp3 __kubelet_certificates_removed", ["cp3 remove the approver of kubelet certificates"]),
     ],
 )

@@ -103,6 +103,12 @@ def test_an_archive_counts_for_a_month(tmp_path: Path, days: int, is_on: bool) -
         assert state(plan(procedure="verify", **existing(**facts)), OFF_SITE) is is_on
 
 
+@pytest.mark.parametrize(("procedure", "is_on"), [("site", None), ("verify", False)])
+def test_the_run_that_uploads_does_not_ask_for_an_upload(procedure: str, is_on: bool | None) -> None:
+    inputs = {"cluster_snapshot_destination": "/mnt/b", "cluster_snapshot_recipients": [RECIPIENT]}
+    assert state(plan(procedure=procedure, inputs=inputs, **existing()), OFF_SITE) is is_on
+
+
 def test_a_destination_needs_no_schedule_and_reaches_back_a_month() -> None:
     assert plan(inputs={"cluster_snapshot_destination": "/mnt/b", "cluster_snapshot_recipients": [RECIPIENT]})["inputs"]["snapshot_schedule"] == "hourly"
     names = [ArchiveName(datetime(2027, 1, 1, tzinfo=UTC) + timedelta(hours=hour), "a", "b", "c") for hour in range(24 * 40)]
