@@ -40,6 +40,7 @@ def no_false_alarm():
 
 def assert_budget(is_on):
     assert ("HTTP2_PING_TIMEOUT_SECONDS" in client.kubectl("get", "daemonset/kube-proxy", SYSTEM, "--output=jsonpath={..env[*].name}")) == is_on
+    assert ("minSyncPeriod: 100ms" in client.get("configmap/kube-proxy", SYSTEM)["data"]["config.conf"]) == is_on
     assert bool(client.names("mutatingadmissionpolicies")) == is_on
     assert client.names("nodes", "--selector=node.kubernetes.io/exclude-disruption") == [node.name for node in CONTROL_PLANES if is_on]
     for node in NODES:

@@ -14,7 +14,7 @@ import pytest
 from harness import client, forwarded, ingress, machines, node_loss
 from harness.checks import assert_drill_holds, assert_no_request_lost
 from harness.commands import STATE, report
-from harness.inventory import CONTAINERS, VERSION
+from harness.inventory import VERSION
 from harness.machines import CONTROL_PLANES, W1, W2
 from harness.waiting import wait_for
 
@@ -25,9 +25,7 @@ LIMITS = {
     **{fault: {"dns": 0, "api": 0, "single": 30} for fault in ("worker_powered_off", "worker_frozen", "worker_cut_off")},
     "worker_shut_down": {"dns": 0, "api": 0, "service": 0},
 }
-# As docs/configuration/node-loss.md advises. Otherwise a Service can wait a second for kube-proxy, and exceed the budget.
-ON = {**node_loss.ON, "cluster_kube_proxy_config": {**CONTAINERS["cluster_kube_proxy_config"], "iptables": {"minSyncPeriod": "100ms"}}}
-needs = pytest.mark.needs(ON, node_loss.NODES, reusable=True)
+needs = pytest.mark.needs(node_loss.ON, node_loss.NODES, reusable=True)
 POWERED_OFF = ["leader_powered_off", "worker_powered_off"]
 OTHER_FAULTS = {
     "proxies": "haproxy_killed haproxy_hung keepalived_killed vrrp_blocked active_router_drained haproxy_reloaded keepalived_reloaded",
@@ -107,7 +105,7 @@ def test_with_kubernetes_defaults_and_then_with_all_inputs(cluster, pytestconfig
     for row in assert_drill_holds(cluster, drill_faults=POWERED_OFF, drill_repeats=rounds, **DRILL):
         assert all(one["recovered"] for one in row["pods"]["streams"].values())
         assert row["pods"]["streams"]["service"]["median"] > 3 * node_loss.BUDGET
-    cluster.inventory.update(**ON)
+    cluster.inventory.update(**node_loss.ON)
     assert_no_request_lost(cluster.run("reconfigure"))
     node_loss.assert_dns_and_api()
     for fault in POWERED_OFF:
@@ -133,7 +131,7 @@ def probe_felix_over_http():
 
 
 @pytest.mark.skipif(not (STATE / f"bundles/{VERSION}/manifests/calico.yaml").exists(), reason="the lab's bundle has no Calico; see docs/development/lab.md")
-@pytest.mark.needs({**ON, "cluster_pod_network": "calico", "cluster_pod_network_manifests": []}, node_loss.NODES)
+@pytest.mark.needs({**node_loss.ON, "cluster_pod_network": "calico", "cluster_pod_network_manifests": []}, node_loss.NODES)
 def test_under_calico_with_a_network_policy(cluster):
     probe_felix_over_http()
     own = [{"podSelector": {}}]

@@ -92,6 +92,11 @@ def kubelet_configurations(situation: Situation) -> dict[str, Document]:
     return {host: {**shared, **fields} for host, fields in timings.kubelet_fields(situation).items()}
 
 
+def kube_proxy_configuration(situation: Situation) -> Document:
+    own = situation.inputs.kube_proxy_config
+    return merged(timings.quicker_sync(own), own) if timings.step(situation).budget else own
+
+
 def node_addresses(host: Host, situation: Situation) -> list[str]:
     """One address of each family that the pods have, the host's own first."""
     families = [network.version for name, network in situation.subnets if name == "cluster_pod_subnets"]

@@ -83,10 +83,13 @@ def wanted_flags(situation: Situation, budget: int | None) -> dict[str, Flags]:
     return {name: {**ours.get(name, {}), **flags} for name, flags in own.items()}
 
 
-def lease_of(budget: int | None, host: Host) -> int:
+def _our_lease(budget: int | None) -> int:
     """A kubelet renews its Lease after a quarter of this, and gives up a request after all of it at most. Both together have to fit into the grace period."""
-    ours = min(max(1, 2 * (budget - 2) // 3), DEFAULT_LEASE) if budget else DEFAULT_LEASE
-    return int(host.inputs.kubelet_config.get(LEASE, ours)) or DEFAULT_LEASE
+    return min(max(1, 2 * (budget - 2) // 3), DEFAULT_LEASE) if budget else DEFAULT_LEASE
+
+
+def lease_of(budget: int | None, host: Host) -> int:
+    return int(host.inputs.kubelet_config.get(LEASE, _our_lease(budget))) or DEFAULT_LEASE
 
 
 class Step(NamedTuple):
@@ -162,13 +165,13 @@ def with_flags(configuration: dict[str, Any], situation: Situation) -> dict[str,
     return document
 
 
-def _shorter_timeout(situation: Situation, lease: int) -> dict[str, str]:
+def _shorter_timeout(lease: int) -> dict[str, str]:
     """The fields that halve the timeout of a heartbeat.
 
     A slow API server can store one heartbeat at once, answer it just in time, and leave the next unanswered. So two timeouts have to fit into the grace period.
     """
     timeout = lease / 2
-    if timeout >= DEFAULT_TIMEOUT or any(name in host.inputs.kubelet_config for host in situation.nodes for name in (LEASE, TIMEOUT)):
+    if timeout >= DEFAULT_TIMEOUT:
         return {}
     # Without the second field, the kubelet would also write its whole status that often.
     return {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"}
@@ -180,8 +183,17 @@ def kubelet_fields(situation: Situation) -> dict[str, Mapping[str, Any]]:
     if not now.budget:
         return {host.host: host.inputs.kubelet_config for host in situation.nodes}
     leases = {host.host: min(filter(None, (lease_of(now.budget, host), now.lease))) for host in situation.nodes}
-    timeout = _shorter_timeout(situation, max(leases.values(), default=DEFAULT_LEASE))
+    timeout = _shorter_timeout(min(_our_lease(now.budget), now.lease or DEFAULT_LEASE))
     return {host.host: {**timeout, **host.inputs.kubelet_config, LEASE: leases[host.host]} for host in situation.nodes}
+
+
+def quicker_sync(kube_proxy: Mapping[str, Any]) -> dict[str, Any]:
+    """The fields that a budget adds to a KubeProxyConfiguration.
+
+    A lost node changes several EndpointSlices, and by default all but the first wait for a second. Not for IPVS, which goes through all Services each time.
+    """
+    mode = kube_proxy.get("mode") or "iptables"
+    return {mode: {"minSyncPeriod": "100ms"}} if mode in ("iptables", "nftables") else {}
 
 
 def kubelet_drift(host: str, plan: Mapping[str, Any], found: Mapping[str, Any]) -> list[tuple[str, str, str, str]]:

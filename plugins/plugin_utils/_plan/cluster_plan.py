@@ -295,7 +295,7 @@ def _plan(request: Request) -> Plan:
     kubeadm = Kubeadm(
         cluster_configuration=kubeadm_documents.cluster_configuration(situation),
         kubelet_configuration=kubeadm_patches.shared(list(kubelets.values())),
-        kube_proxy_configuration=inputs.kube_proxy_config,
+        kube_proxy_configuration=kubeadm_documents.kube_proxy_configuration(situation),
     )
     proxies = _proxies(situation)
     balancer, places = _balancer(situation), plan_places(situation)

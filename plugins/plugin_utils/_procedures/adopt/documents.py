@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents, kubeadm_patches
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, evictions, reservations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, evictions, reservations, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, RefusedAdoption, mapping
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import FieldPath, leaves, nested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
@@ -172,7 +172,9 @@ def _kube_proxy(facts: Facts, description: Description) -> None:
         return
     manifests = (document for document in yaml.load_all(facts.defaults["addons"], drift.LOADER) if document)
     default = next(one["data"]["config.conf"] for one in manifests if (one["kind"], one["metadata"]["name"]) == ("ConfigMap", "kube-proxy"))
-    set_accepted("kube_proxy_config", nested(_own_fields(mapping(facts.cluster["documents"]["kube_proxy"]), mapping(default))), description)
+    stored = mapping(facts.cluster["documents"]["kube_proxy"])
+    implied = timings.quicker_sync(stored) if description.situation(facts).inputs.node_loss_budget else {}
+    set_accepted("kube_proxy_config", nested(_own_fields(stored, mapping(default), implied)), description)
 
 
 def _patches(host: str, facts: Facts, description: Description) -> None:

@@ -123,7 +123,7 @@ def test_in_check_mode(site: Site) -> None:
     assert plan["primary"] == "cp1" and plan["joining"] == ["cp2", "cp3", "w1"]
     assert plan["inputs"]["endpoint_address"] == "198.18.64.10" and plan["inputs"]["extra_sans"] == [ADDRESSES["cp2"]]
     assert [planned["address"] for planned in plan["nodes"].values()] == list(ADDRESSES.values())
-    assert plan["kubeadm"]["kube_proxy_configuration"] == {"mode": "nftables"}
+    assert plan["kubeadm"]["kube_proxy_configuration"]["mode"] == "nftables"
     assert [said.partition(":")[0] for said in plan["warnings"]] == ["kube_version"]
     assert "not-for-print" not in site.output
     assert "\n  w1             joins as a worker\n" in site.output

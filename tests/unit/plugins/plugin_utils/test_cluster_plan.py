@@ -714,7 +714,7 @@ def test_swap_that_stays() -> None:
 
 def test_an_input_that_only_some_hosts_have_counts_for_all() -> None:
     only_here = {"cp1": {"cluster_kube_proxy_config": {"mode": "nftables"}}}
-    assert plan(hosts=only_here)["kubeadm"]["kube_proxy_configuration"] == {"mode": "nftables"}
+    assert plan(hosts=only_here)["kubeadm"]["kube_proxy_configuration"]["mode"] == "nftables"
 
 
 @pytest.mark.parametrize(("version", "tag"), [("1.35.4", "3.10.1"), ("1.36.3", "3.10.2"), ("1.37.2", "3.10.2")])

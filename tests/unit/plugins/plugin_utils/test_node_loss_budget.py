@@ -64,7 +64,7 @@ def test_the_grace_period_has_room_for_a_slow_heartbeat_and_one_that_times_out(b
 
 
 @pytest.mark.parametrize(
-    ("fields", "timeout", "report"), [({TIMEOUT: "4s"}, "4s", None), ({LEASE: 4}, None, None), ({"nodeStatusReportFrequency": "1m"}, "2.5s", "1m")]
+    ("fields", "timeout", "report"), [({TIMEOUT: "4s"}, "4s", "5m0s"), ({LEASE: 4}, "2.5s", "5m0s"), ({"nodeStatusReportFrequency": "1m"}, "2.5s", "1m")]
 )
 def test_the_owners_kubelet_timings_win(fields, timeout, report):
     kubelet = make_plan(request(inputs={BUDGET: 10, "cluster_kubelet_config": fields}))["kubeadm"]["kubelet_configuration"]
@@ -80,10 +80,25 @@ def test_a_cluster_without_the_shorter_timeout_gets_it(stored):
     assert reconfigure(built(20), {BUDGET: 20}, stored)["kubeadm"]["kubelet_configuration"][TIMEOUT] == "6s"
 
 
-def test_a_host_with_its_own_lease_leaves_the_timeout_of_all_to_the_owner():
-    """kubelet-config then has no Lease by which to recognise an existing cluster."""
-    plan = make_plan(request(inputs={BUDGET: 20}, hosts={"w2": {"cluster_kubelet_config": {LEASE: 8}}}))
-    assert TIMEOUT not in json.dumps([plan["kubeadm"], *(node["patches"] for node in plan["nodes"].values())])
+@pytest.mark.parametrize("lease", [8, 16])
+def test_a_host_with_its_own_lease_changes_no_timeout(lease):
+    plan = make_plan(request(inputs={BUDGET: 20}, hosts={"w2": {"cluster_kubelet_config": {LEASE: lease}}}))
+    assert plan["kubeadm"]["kubelet_configuration"][TIMEOUT] == "6s"
+    assert TIMEOUT not in json.dumps([node["patches"] for node in plan["nodes"].values()])
+
+
+@pytest.mark.parametrize(
+    ("budget", "own", "added"),
+    [
+        (20, {}, {"iptables": {"minSyncPeriod": "100ms"}}),
+        (20, {"mode": "nftables", "nftables": {"masqueradeAll": True}}, {"nftables": {"masqueradeAll": True, "minSyncPeriod": "100ms"}}),
+        (20, {"iptables": {"minSyncPeriod": "5s"}}, {}),
+        (20, {"mode": "ipvs"}, {}),
+        (0, {}, {}),
+    ],
+)
+def test_kube_proxy_does_not_wait_beyond_the_budget(budget, own, added):
+    assert make_plan(request(inputs={BUDGET: budget, "cluster_kube_proxy_config": own}))["kubeadm"]["kube_proxy_configuration"] == own | added
 
 
 @pytest.mark.parametrize("budget", [*range(11, 22), 30, 60, 300])
@@ -290,5 +305,6 @@ def test_adopt_writes_the_inputs_and_not_what_follows_from_them():
         facts.found[host]["orderly_shutdown"] = True
     for patch in plan["nodes"]["cp1"]["patches"]:
         adoption.put(facts, "cp1", patch["path"], patch["content"])
+    adoption.store(facts, "kube_proxy", iptables={"minSyncPeriod": "100ms"})
     description = adoption.drafted(facts)
     assert (description.shared, description.patches) == ({**before, "node_loss_budget": 10}, {})
