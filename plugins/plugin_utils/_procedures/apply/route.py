@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.p
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.checks import check_retired_key
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.checks import check_upgrade_calico, check_upgrade_path
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.checks import check_upgrade_calico, check_upgrade_path, following_calico
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 
 # For a cluster that gets another version first, with whose settings `site` cannot be planned now.
@@ -59,8 +59,8 @@ class Route(TypedDict):
     has_one_control_plane: bool
 
 
-def with_version(request: Request, version: str) -> Request:
-    held = {f"{PREFIX}kubernetes_version": version, f"{PREFIX}upgrade_path": None}
+def with_version(request: Request, version: str, calico: str = "") -> Request:
+    held = {f"{PREFIX}kubernetes_version": version, f"{PREFIX}upgrade_path": None, **({f"{PREFIX}calico_version": calico} if calico else {})}
     return replace(request, variables={host: {**own, **held} for host, own in request.variables.items()}) if version else request
 
 
@@ -80,7 +80,7 @@ def _settings(request: Request, site: Plan) -> tuple[dict[str, Any], list[str]]:
 def _site(request: Request, situation: Situation, held: str) -> Plan | None:
     """None if only the new version makes the inventory valid: a flag may be new, or the old bundle gone."""
     try:
-        return make_plan(with_version(request, held))
+        return make_plan(request)
     except RefusedPlan:
         if not held or needs.completes_cluster(situation):
             raise
@@ -105,13 +105,14 @@ def first_plan(request: Request, check_mode: bool) -> dict[str, Any]:
     held = situation.configured_version or "" if upgrades and not is_mixed and interrupted != UPGRADE.name else ""
     held = "" if held == situation.inputs.kubernetes_version else held
     completes = exists and needs.completes_cluster(situation)
+    at_present = with_version(request, held, following_calico(situation) if held else "")
 
     if moves or ((interrupted or is_mixed) and not completes):
         site, plan = None, make_plan(replace(request, procedure=BEFORE_CHANGE))
     else:
-        site = _site(request, situation, held)
+        site = _site(at_present, situation, held)
         plan = site or make_plan(replace(request, procedure=BEFORE_UPGRADE))
-    settings, refusal = _settings(with_version(request, held), site) if site and exists and not completes else ({}, [])
+    settings, refusal = _settings(at_present, site) if site and exists and not completes else ({}, [])
 
     # A procedure that continues has passed its checks before.
     checks_upgrade = upgrades and not completes and not (moves and check_mode) and not (interrupted or is_mixed)
@@ -151,8 +152,11 @@ def upgrade_check(request: Request) -> dict[str, Any]:
     awaits_calico = situation.inputs.pod_network == "calico" and not situation.calico_installed and any(check_upgrade_calico(situation))
     if awaits_calico:
         procedure = replace(procedure, checks=tuple(check for check in procedure.checks if check is not check_upgrade_calico))
+    if (calico := following_calico(situation)) and request.cluster:
+        request = replace(request, cluster={**request.cluster, "addons": {**request.cluster["addons"], "calico-node": f"calico/node:v{calico}"}})
     plan = make_plan(replace(request, procedure=procedure))
+    lines = [*plan["summary"], *([f"Calico is first raised to {calico}, which cannot be undone."] if calico else [])]
     visited = [host for host in all_hosts(plan["order"]) if host in plan["todo"]]
     drained = [situation.hosts[host] for host in visited if plan["drains"] and host in plan["nodes"]]
-    needs_site = awaits_calico or any(drain_checks.check_destinations(situation, drained))
-    return {**plan, "summary": [], "apply": {"upgrade": {"lines": plan["summary"], "visited": visited, "drains": bool(drained), "needs_site": needs_site}}}
+    needs_site = awaits_calico or bool(calico) or any(drain_checks.check_destinations(situation, drained))
+    return {**plan, "summary": [], "apply": {"upgrade": {"lines": lines, "visited": visited, "drains": bool(drained), "needs_site": needs_site}}}

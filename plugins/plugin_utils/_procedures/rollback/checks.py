@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import last_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import COMPONENTS, minor, older
 
@@ -49,8 +50,7 @@ def check_minor(situation: Situation) -> Iterator[Problem]:
 def check_last_upgrade(situation: Situation) -> Iterator[Problem]:
     """If the inventory still has the version of the last upgrade, success would say that it was taken back."""
     there, wanted = _releases(situation), situation.inputs.kubernetes_version
-    snapshots = [path for found in situation.request.found.values() if found["upgrade"] for path in found["upgrade"]["snapshots"]]
-    last_was_trial = "/before-trial-" in max(snapshots, key=lambda path: path.rpartition("-")[2], default="")
+    last_was_trial = "/before-trial-" in last_snapshot(situation)
     if there[-1:] != [wanted] or last_was_trial or any(check_minor(situation)):
         return
     recorded = [host.found["upgrade"]["previous"].get(wanted) for host in situation.control_planes if host.found and host.found["upgrade"]]

@@ -11,7 +11,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._addons import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drain import drain_checks
@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm.kubeadm_documents import ADDON_PHASES_SINCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DESPITE_BUDGETS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import DESPITE_BUDGETS, YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step, trial
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
@@ -221,6 +221,18 @@ def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
         )
 
 
+def following_calico(situation: Situation) -> str:
+    """The release that `apply` installs before an upgrade for which the default Calico is too old; empty if it cannot, or if the inventory decides."""
+    inputs, there, running = situation.inputs, situation.calico_there, upgrade.minor(situation.configured_version or "")
+    # A registry or bundle of the owner's may lack the images.
+    is_owners = situation.request.is_set("cluster_calico_version") or situation.calico_manifest or inputs.calico_image_registry or situation.uses_bundle
+    needed = OLDEST_CALICO.get(upgrade.minor(inputs.kubernetes_version), (0, 0))
+    if inputs.pod_network != "calico" or not there or is_owners or needed <= (release(situation.calico_version) or needed)[:2]:
+        return ""
+    wanted, (first, last) = f"{needed[0]}.{needed[1]}.0", calico_manifest.TESTED[needed]
+    return wanted if first <= running <= last and not calico_manifest.unreachable(there, wanted) else ""
+
+
 def calico_problem(situation: Situation, version: str) -> Problem | None:
     """Where the cluster has a Calico that is older than the first one tested with this version."""
     living = situation.request.cluster
@@ -228,19 +240,20 @@ def calico_problem(situation: Situation, version: str) -> Problem | None:
     oldest = OLDEST_CALICO.get(upgrade.minor(version))
     if not (there and oldest and there[:2] < oldest):
         return None
-    is_ours = situation.inputs.pod_network == "calico"
+    is_ours, is_trial = situation.inputs.pod_network == "calico", situation.request.words.get(trial.WORD) in YES
+    wrong = f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {version}"
+    if not is_trial and (following := following_calico(situation)):
+        return Problem("the pod network", wrong, f"{RUN_APPLY}, which installs Calico {following} first")
     if not is_ours:
         how = "in the way that you installed it"
     elif situation.calico_manifest:
         # `apply` does not raise a manifest of the user's own before an upgrade.
         how = "in cluster_calico_manifest, and run `ansible-playbook quorum.kubeadm.apply` with the old cluster_kubernetes_version"
+    elif is_trial:
+        how = "in the inventory, and run `ansible-playbook quorum.kubeadm.apply` with the old cluster_kubernetes_version"
     else:
         how = "in the inventory, and run `ansible-playbook quorum.kubeadm.apply`, which installs it before the upgrade"
-    return Problem(
-        "cluster_calico_version" if is_ours else "the pod network",
-        f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {version}",
-        f"raise it to {oldest[0]}.{oldest[1]} first, {how}",
-    )
+    return Problem("cluster_calico_version" if is_ours else "the pod network", wrong, f"raise it to {oldest[0]}.{oldest[1]} first, {how}")
 
 
 def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:

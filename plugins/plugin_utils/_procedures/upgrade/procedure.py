@@ -36,6 +36,7 @@ UPGRADE: Procedure = Procedure(
     checks=(
         checks.check_upgrade_path,
         trial.check_kept,
+        trial.check_rolled_back,
         trial.check_finish_is_meant,
         checks.check_upgrade_hosts,
         checks.check_upgrade_health,

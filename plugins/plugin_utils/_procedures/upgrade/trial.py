@@ -81,6 +81,21 @@ def is_finish_meant(situation: Situation) -> bool:
     return WORD in situation.request.words or not _versions(situation)
 
 
+def last_snapshot(situation: Situation) -> str:
+    """The path of the newest snapshot that a change of version has taken. That of a trial outlasts its rollback."""
+    snapshots = [path for found in situation.request.found.values() if found["upgrade"] for path in found["upgrade"].get("snapshots", ())]
+    return max(snapshots, key=lambda path: path.rpartition("-")[2], default="")
+
+
+def check_rolled_back(situation: Situation) -> Iterator[Problem]:
+    """The inventory still has the version after `rollback`, and an `apply` for something else would install it for good."""
+    wanted, there = situation.inputs.kubernetes_version, situation.configured_version or ""
+    is_part_of_apply = situation.request.procedure.playbook == "quorum.kubeadm.apply"
+    if is_part_of_apply and minor(there) < minor(wanted) and not situation.upgrade_under_way and f"/before-trial-{wanted}-" in last_snapshot(situation):
+        write = f"write {there} to stay, or run `ansible-playbook quorum.kubeadm.upgrade` to install {wanted} for good"
+        yield Problem("cluster_kubernetes_version", f"is {wanted}, whose trial was taken back", write)
+
+
 def check_finish_is_meant(situation: Situation) -> Iterator[Problem]:
     """Without the word, the run cannot be taken back."""
     for name in () if is_finish_meant(situation) else sorted(situation.request.said):

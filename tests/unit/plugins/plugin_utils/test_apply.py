@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
@@ -163,6 +164,54 @@ def test_a_calico_that_the_inventory_keeps_too_old_is_refused_with_advice_that_w
     there["cluster"]["addons"]["calico-node"] = "quay.io/calico/node:v3.31.7"
     with pytest.raises(RefusedPlan, match=f"raise it to 3.32 first, .*{advice}"):
         work(there, inputs)
+
+
+def with_calico(version, calico):
+    there = existing(version)
+    there["cluster"]["addons"]["calico-node"] = f"quay.io/calico/node:v{calico}"
+    return there
+
+
+@pytest.mark.parametrize(("version", "path"), [(OLD, [NEW, "1.38.0"]), (NEW, None)])
+def test_an_unset_calico_follows_an_upgrade_that_needs_it(version, path):
+    there, inputs = with_calico(version, "3.32.1"), {"cluster_kubernetes_version": "1.38.0", "cluster_upgrade_path": path}
+    made = first(there, inputs)
+    assert (made["calico_version"], made["calico_installed"], work(there, inputs)) == ("3.33.0", False, ["first_site", *ROLLING])
+    checked = route.upgrade_check(request(procedure="upgrade", inputs=inputs, **there))
+    assert "Calico is first raised to 3.33.0, which cannot be undone." in checked["apply"]["upgrade"]["lines"]
+    assert not any("will stop" in warning for warning in checked["warnings"])
+
+
+@pytest.mark.parametrize(
+    ("version", "calico", "inputs"),
+    [
+        (NEW, "3.32.1", {"cluster_kubernetes_version": NEW}),
+        (NEW, "3.32.1", {"cluster_calico_version": "3.32.1"}),
+        (NEW, "3.32.1", {"cluster_calico_image_registry": "r.example.org/calico"}),
+        (NEW, "3.32.1", {"cluster_calico_manifest": "https://example.org/calico.yaml"}),
+        ("1.35.4", "3.30.7", {}),
+        ("1.34.3", "3.32.1", {}),
+    ],
+)
+def test_calico_does_not_follow_against_the_inventory_or_upstreams_rules(version, calico, inputs):
+    assert first(with_calico(version, calico), {"cluster_kubernetes_version": "1.38.0", **inputs})["calico_version"] == "3.32.1"
+
+
+@pytest.mark.parametrize(("words", "advice"), [({}, "apply`, which installs Calico 3.33.0 first"), ({"upgrade_trial": "yes"}, "with the old cluster_kub")])
+def test_upgrade_alone_says_how_calico_is_raised(words, advice):
+    asked = request(procedure="upgrade", inputs={"cluster_kubernetes_version": "1.38.0"}, words=words, **with_calico(NEW, "3.32.1"))
+    with pytest.raises(RefusedPlan, match=advice):
+        make_plan(asked)
+
+
+@pytest.mark.parametrize(("last", "is_refused"), [(f"before-trial-{NEW}", True), ("before-trial-1.37.1", False), (f"before-{NEW}", False)])
+def test_only_upgrade_installs_a_version_whose_trial_was_rolled_back(last, is_refused):
+    there = existing(OLD)
+    there["found"]["cp2"]["upgrade"]["snapshots"] = [f"/before-trial-{NEW}-20260601T170000Z.db", f"/{last}-20261128T170000Z.db"]
+    alone = request(procedure="upgrade", **there)
+    make_plan(alone)
+    with pytest.raises(RefusedPlan, match=f"write {OLD} to stay, or run .*quorum.kubeadm.upgrade") if is_refused else nullcontext():
+        route.upgrade_check(as_stage(alone, ""))
 
 
 @pytest.mark.parametrize("words", [{}, {"skip_rehearsal": "yes"}])
