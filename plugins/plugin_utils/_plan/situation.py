@@ -8,6 +8,7 @@ from __future__ import annotations
 import ipaddress
 import os
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -40,6 +41,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_stat
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
 ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
+
+
+def run_apply(lease: ProcedureLease | None, found: Mapping[str, Any]) -> str:
+    """The advice for work that `site` does. `apply` does it too, but may be refused during a trial and after an unfinished procedure."""
+    return RUN_SITE if (lease and not is_only_borrowed(lease)) or trial_of(found) else RUN_APPLY
 
 
 @dataclass(frozen=True)
@@ -107,9 +113,7 @@ class Situation:
 
     @property
     def run_apply(self) -> str:
-        """The advice for work that `site` does. `apply` does it too, but may be refused during a trial and after an unfinished procedure."""
-        is_unfinished = self.lease and not is_only_borrowed(self.lease)
-        return RUN_SITE if is_unfinished or trial_of(self.request.found) else RUN_APPLY
+        return run_apply(self.lease, self.request.found)
 
     def seen_by(self, procedure: Procedure) -> Situation:
         """The same hosts and inputs, for the checks of another procedure."""

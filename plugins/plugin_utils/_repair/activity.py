@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspen
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, holding_procedure, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, listed, remove_command, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, YES
@@ -149,7 +149,7 @@ def _new_machines(facts: Facts) -> Iterator[Cause]:
     clean = [host for host, found in facts.found.items() if found["state"] == "clean" and not found.get("etcd", {}).get("dedicated")]
     hosts = [host for host in clean if facts.hosts[host].node or facts.hosts[host].etcd]
     if hosts and facts.cluster and (facts.cluster.get("lease") or {}).get("procedure") != REMOVAL:
-        remedy = f"{RUN_SITE}, which joins new and replaced machines, or remove {verb(hosts, 'it', 'them')} from the inventory"
+        remedy = f"{facts.run_apply}, which joins new and replaced machines, or remove {verb(hosts, 'it', 'them')} from the inventory"
         title = f"the {verb(hosts, 'machine has', 'machines have')} not joined the cluster"
         explains = [*(line for host in hosts for line in _lines(facts.hosts[host])), *PROXY_LINES]
         yield Cause("new", hosts, title, ["none of kubeadm's files exist there"], remedy, rank=Rank.ADVICE, explains=explains)

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.const
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import NODE_IP, PEER
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.lineage import signer
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import ENDPOINT_TYPES, EndpointType
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import address_choice
@@ -142,7 +142,8 @@ def _left_to_owner(facts: Facts, moves: Moves) -> str:
     backends = [f"{old} with {new}" for host in moves if facts.hosts[host].control_plane for old, new in moves[host].items()]
     silent = [host for host in _concerned(facts, list(moves)) if host in facts.silent]
     balancer = f"; in your load balancer or DNS, replace {listed(backends)} yourself" if backends and _endpoint_type(facts).balanced else ""
-    return balancer + (f"; when {listed(silent)} {verb(silent, 'answers', 'answer')} again, {RUN_SITE}" if silent else "")
+    when = f"when {listed(silent)} {verb(silent, 'answers', 'answer')} again" if silent else "afterwards"
+    return f"{balancer}; {when}, {facts.run_apply}, which updates a fetched kubeconfig and the proxies' settings"
 
 
 def diagnose(facts: Facts) -> Iterator[Cause]:

@@ -35,13 +35,13 @@ def _lost_node(machine: Machine, when: str | None) -> Cause:
     )
 
 
-def _lost_machine(machine: Machine, when: str) -> Cause:
+def _lost_machine(machine: Machine, when: str, run_apply: str) -> Cause:
     return Cause(
         "deleted_machine",
         [machine.host],
         "the cloud controller manager has deleted the Node, because the cloud no longer has the machine",
         [f"the event DeletingNode of {when}", *(["its etcd member remains"] if machine.etcd else [])],
-        "to replace it, write the new machine's address and cluster_provider_id, and run `ansible-playbook quorum.kubeadm.site`; "
+        f"to replace it, write the new machine's address and cluster_provider_id, and {run_apply}; "
         f"otherwise run `{remove_command([machine.host])}`",
         rank=Rank.MACHINE,
         explains=("Every host is reachable", *(ETCD_LINES if machine.etcd else CONTROL_PLANE_LINES if machine.control_plane else NODE_LINES)),
@@ -61,4 +61,4 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
         if state in MEMBER_STATES and (when or machine.has_cloud_controller) and not is_outside_etcd:
             yield _lost_node(machine, when)
         elif when and machine.host in facts.silent and not is_outside_etcd:
-            yield _lost_machine(machine, when)
+            yield _lost_machine(machine, when, facts.run_apply)

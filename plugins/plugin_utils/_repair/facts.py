@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lost_keys i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud import kubelets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance import procedure_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation, run_apply
 
 
 class Machine(NamedTuple):
@@ -75,6 +75,12 @@ class Facts:
     def serving(self) -> list[str]:
         """At most one control plane whose API server is ready, if possible one of the run."""
         return sorted((host for host, found in self.found.items() if found.get("api_ready")), key=lambda host: not self.hosts[host].in_run)[:1]
+
+    @property
+    def run_apply(self) -> str:
+        """For the time after this repair, which may hold the Lease itself."""
+        lease = (self.cluster or {}).get("lease")
+        return run_apply(lease if lease and lease["procedure"] != "repair" else None, self.found)
 
     @property
     def command(self) -> str:

@@ -152,7 +152,7 @@ def _runs_alike(path: str, one: Machine, other: Machine) -> bool:
 def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
     work, machine = Work(_faults(facts, read, host)), facts.hosts[host]
     if machine.control_plane and facts.found[host].get("state") == "worker":
-        again = f"run `{remove_command([host])}` and then `ansible-playbook quorum.kubeadm.site`"
+        again = f"run `{remove_command([host])}`, and then {facts.run_apply}"
         return Work(work.faults, obstacles=[f"none of its control plane files are left: {again}; if no other control plane works, {RESTORE}"])
     for fault in work.faults:
         name = fault["name"]

@@ -20,7 +20,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.node_
     is_urgent,
     time_left,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
@@ -44,7 +43,7 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
     control_planes = [host for host in evidence.planned(control_plane=True) if _is_member(evidence.found.get(host))]
     idle = [host for host in control_planes if evidence.found[host]["kubelet_serving"]["approver"] != "active"]
     if idle and evidence.kubelets:
-        advice.append(f"no request is approved on {_listed(idle)}: {RUN_SITE}")
+        advice.append(f"no request is approved on {_listed(idle)}: {evidence.run_apply}")
     missing = [] if evidence.plan["kubelet_certificates"]["required"] else evidence.plan["kubelet_certificates"]["missing"]
     open_ = [f"API servers accept any certificate until {_listed(missing)} {'has' if len(missing) == 1 else 'have'} one of the cluster"] if missing else []
     rows = [*refused, *late, *advice, *open_, *_time_left(served, evidence.now)]

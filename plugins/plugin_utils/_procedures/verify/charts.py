@@ -18,11 +18,11 @@ def _charts(evidence: Evidence) -> Iterator[Check]:
     releases, problems = evidence.charts["releases"], list(evidence.charts["problems"])
     for one in releases:
         if one["action"] == "install" or (one["action"] == "upgrade" and one["status"] != "deployed"):
-            problems.append(f"{one['name']} is {one['status']}: run `ansible-playbook quorum.kubeadm.site`")
+            problems.append(f"{one['name']} is {one['status']}: {evidence.run_apply}")
         problems += [f"{one['name']}: {workload}" for workload in one["unready"]]
     pending = [f"{one['name']}: {one['reason']}" for one in releases if one["reason"]]
     if pending and not problems:
-        yield Check(NAME, True, f"but `site` has changes for {_listed(pending)}", warning=True)
+        yield Check(NAME, True, f"but `apply` has changes for {_listed(pending)}", warning=True)
     else:
         fine = _listed(f"{one['name']} {one['version'] or 'is absent'}" for one in releases)
         yield _judge(NAME, problems, fine, unchecked="" if releases else "none was read")

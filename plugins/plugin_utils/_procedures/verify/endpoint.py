@@ -9,7 +9,6 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import WEIGHT, Worth
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_only_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.forwarding import findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _several, _together
@@ -70,7 +69,7 @@ def _vip(evidence: Evidence) -> Iterator[Check]:
         holders = [host for host, addresses in own.items() if str(second) in addresses]
         # From one reading of each host, since both may have moved meanwhile.
         if holders != [host for host, addresses in own.items() if str(as_address(address)) in addresses]:
-            problems.append(f"{address} is on {active[0]}, but {second} is on {_listed(holders) or 'no host'}: run `ansible-playbook quorum.kubeadm.site`")
+            problems.append(f"{address} is on {active[0]}, but {second} is on {_listed(holders) or 'no host'}: {evidence.run_apply}")
     fine = f"{address} and {second} are" if second else f"{address} is"
     yield _judge("The virtual IP is on exactly one proxy", problems, "; ".join([f"{fine} on {_listed(active)}", *_unasked(evidence)]))
 
@@ -140,11 +139,11 @@ def _name(evidence: Evidence) -> Iterator[Check]:
         lines[host] = wanted or _listed(means["hosts_file"]) or "DNS"
         # Where DNS is to decide, a line in /etc/hosts is somebody else's.
         if wanted and not is_only_address(wanted, means["hosts_file"]):
-            problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: {RUN_SITE}")
+            problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: {evidence.run_apply}")
         if not means["addresses"]:
             problems.append(f"{host} cannot resolve it: see /etc/resolv.conf there")
         if means["stale_copies"]:
-            problems.append(f"{host} has outdated copies of /etc/hosts ({_listed(means['stale_copies'])}): {RUN_SITE}")
+            problems.append(f"{host} has outdated copies of /etc/hosts ({_listed(means['stale_copies'])}): {evidence.run_apply}")
     places: dict[str, list[str]] = {}
     for host, address in lines.items():
         places.setdefault(address, []).append(host)

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.proofs import Proofs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.scheduled_snapshots import has_timer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.workloads.survey import ZONE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, duration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import BACKUPS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import OVERDUE, is_off
@@ -114,7 +114,7 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     found = {host: evidence.found[host]["snapshots"] for host in _member_hosts(evidence) if host in evidence.found}
     if is_off(evidence, BACKUPS) and not (found := {host: told for host, told in found.items() if has_timer(told)}):
         return
-    problems = [f"the timer is not running on {host}: {RUN_SITE}" for host, told in found.items() if not told["scheduled"]]
+    problems = [f"the timer is not running on {host}: {evidence.run_apply}" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
     late = {host: due for host, told in found.items() if (due := told.get("due")) and evidence.now - datetime.fromisoformat(due) > OVERDUE}
     problems += [f"the one that was due at {due} is missing on {host}: {TAKE_NOW}" for host, due in late.items()]

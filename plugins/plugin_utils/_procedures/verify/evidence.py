@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import run_apply
 
 BELOW = "\n    "
 
@@ -71,6 +72,10 @@ class Evidence(NamedTuple):
     def nodes(self) -> Mapping[str, Mapping[str, Any]]:
         """The nodes as the cluster knows them, by name."""
         return {node["name"]: node for node in self.cluster.get("nodes", [])}
+
+    @property
+    def run_apply(self) -> str:
+        return run_apply(self.cluster.get("lease"), self.found)
 
     @property
     def with_kubelet(self) -> list[str]:

@@ -11,7 +11,6 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import SUSPENDED
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.upkeep import OFF_SITE, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _together
 
@@ -38,7 +37,7 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
     if not evidence.plan["inputs"].get("snapshot_destination"):
         return
     found = {host: evidence.found[host]["uploads"] for host in evidence.planned(control_plane=True) if host in evidence.found}
-    problems = _together((host, f"the timer does not run: {RUN_SITE}") for host, one in found.items() if not one["scheduled"])
+    problems = _together((host, f"the timer does not run: {evidence.run_apply}") for host, one in found.items() if not one["scheduled"])
     problems += _together((host, f"the last upload failed: {one['problem']}") for host, one in found.items() if one["problem"])
     due = max((one["due"] for one in found.values() if one["due"]), default=None)
     if due and evidence.now - datetime.fromisoformat(due) > OVERDUE:
@@ -69,7 +68,7 @@ def _renewal(evidence: Evidence) -> Iterator[Check]:
     advice = ["see `journalctl -u quorum-renewal` there"] if problems else []
     wanted = plan["kubeadm"]["cluster_configuration"]
     stale = [host for host, one in found.items() if any(one["configuration"].get(name) != wanted.get(name) for name in RENEWAL_FIELDS)]
-    detail = f"but on {_listed(stale)} not with the inventory's lifetime and algorithm: {RUN_SITE}" if stale else _listed(found)
+    detail = f"but on {_listed(stale)} not with the inventory's lifetime and algorithm: {evidence.run_apply}" if stale else _listed(found)
     judged = _judge("Certificates are renewed on schedule", [*problems, *advice], detail, unchecked="" if found else NO_HOST)
     yield judged._replace(warning=bool(judged.passed and stale))
 
@@ -78,5 +77,5 @@ def _metrics(evidence: Evidence) -> Iterator[Check]:
     networks = evidence.plan["inputs"].get("metrics_networks")
     if networks:
         idle = [host for host, found in evidence.found.items() if all((one["port"], one["process"]) != (METRICS, EXPORTER) for one in found["listening"])]
-        problems = _together((host, f"the exporter does not run: {RUN_SITE}, or see `journalctl -u quorum-metrics`") for host in idle)
+        problems = _together((host, f"the exporter does not run: {evidence.run_apply}, or see `journalctl -u quorum-metrics`") for host in idle)
         yield _judge("Metrics are exposed", problems, f"to {_listed(networks)}", unchecked="" if evidence.found else NO_HOST)

@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cloud.cloud_nodes 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption.encryption_at_rest import FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption.encryption import said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
@@ -55,8 +55,8 @@ def _nodes(evidence: Evidence) -> Check:
     missing = [name for name in expected if name not in evidence.nodes and name not in lost]
     broken = [name for name in expected if name in evidence.nodes and not evidence.nodes[name]["ready"]]
     others = [name for name in evidence.nodes if name not in expected]
-    problems = [f"{_listed(missing)} did not join: {RUN_SITE}"] if missing else []
-    problems += [f"no Node exists for {_listed(lost)} any more: {RUN_SITE}, which registers {verb(lost, 'it', 'them')} again"] if lost else []
+    problems = [f"{_listed(missing)} did not join: {evidence.run_apply}"] if missing else []
+    problems += [f"no Node exists for {_listed(lost)} any more: {evidence.run_apply}, which registers {verb(lost, 'it', 'them')} again"] if lost else []
     problems += [f"{name} is not Ready: see `kubectl describe node {name}`, and `journalctl -u kubelet` there" for name in broken]
     beside = f"; not in the inventory: {_listed(others)}" if others else ""
     return _judge("Every expected node exists and is Ready", problems, f"{len(expected)} of {len(expected)}{beside}")
@@ -109,7 +109,7 @@ def _control_planes(evidence: Evidence) -> Check:
     problems = []
     for host, name, node, found in evidence.seen(control_plane=True):
         if node and not node["control_plane"]:
-            problems.append(f"{name} lacks the label {CONTROL_PLANE_TAINT}: {RUN_SITE}, which adds it")
+            problems.append(f"{name} lacks the label {CONTROL_PLANE_TAINT}: {evidence.run_apply}, which adds it")
         if node and found and found["state"] != "control_plane":
             problems.append(f"{host} is {_said(found['state'])} according to its files")
         elif node and found and not found["api_ready"]:
@@ -129,7 +129,7 @@ def _ports(evidence: Evidence) -> Iterator[Check]:
 @_needs_cluster("No bootstrap token of this collection remains")
 def _tokens(evidence: Evidence) -> Check:
     ours = [token["id"] for token in evidence.cluster["bootstrap_tokens"] if token["ours"]]
-    problems = [f"{_listed(ours)}: left by an interrupted run; to delete {verb(ours, 'it', 'them')}, {RUN_SITE}"] if ours else []
+    problems = [f"{_listed(ours)}: left by an interrupted run; to delete {verb(ours, 'it', 'them')}, {evidence.run_apply}"] if ours else []
     others = len(evidence.cluster["bootstrap_tokens"])
     return _judge("No bootstrap token of this collection remains", problems, f"{others} created by others" if others else "the cluster has none")
 

@@ -9,7 +9,6 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, RENEWAL
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 
@@ -65,5 +64,5 @@ def _repository_keys(evidence: Evidence) -> Iterator[Check]:
     keys = [(host, key) for host, found in evidence.found.items() for key in found.get("expiring_keys", [])]
     rows = _together((host, f"the key of {key['repository']} {'expired' if key['expired'] else 'expires'} on {key['expires']}") for host, key in keys)
     inputs = " or ".join(dict.fromkeys(KEY_INPUTS[key["repository"]] for _host, key in keys))
-    rows += [f"{RUN_SITE}, which fetches it again; if the repository has no newer key, write the location of one into {inputs}"] if keys else []
+    rows += [f"{evidence.run_apply}, which fetches it again; if the repository has no newer key, write the location of one into {inputs}"] if keys else []
     yield from _warning(f"No repository key expires within {RENEWAL // 86400} days", rows)

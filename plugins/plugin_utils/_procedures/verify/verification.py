@@ -163,7 +163,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         Line(
             "Forwarded ports reach their nodes",
             fails="a proxy's forwarder does not run, lacks its address or packet rules, has a node out of service, or alone reaches no node",
-            warns="no node answers for a port, or `site` would change the ports",
+            warns="no node answers for a port, or `apply` would change the ports",
             only_if="`cluster_forwarded_ports` is set, or a host still forwards ports",
         ),
     ],
@@ -208,7 +208,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         Line(
             "The Helm releases are deployed and ready",
             fails="a release is not deployed, or one of its workloads is not ready",
-            warns="`site` would change a release",
+            warns="`apply` would change a release",
             only_if="the inventory has charts, or the pod network is one",
         ),
     ],

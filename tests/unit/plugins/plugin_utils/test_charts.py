@@ -190,7 +190,7 @@ def test_diffs_and_errors_have_no_secret():
     ("change", "passed", "words"),
     [
         ({}, True, "web 1.2.3"),
-        ({"action": "upgrade", "reason": "change replicas"}, True, "`site` has changes for web: change replicas"),
+        ({"action": "upgrade", "reason": "change replicas"}, True, "`apply` has changes for web: change replicas"),
         ({"action": "upgrade", "status": "failed"}, False, "web is failed"),
         ({"action": "install", "status": "absent"}, False, "web is absent"),
         ({"unready": ["Deployment web/web: does not exist"]}, False, "does not exist"),

@@ -85,6 +85,10 @@ def test_what_cannot_be_moved_is_advice(addresses, options, advice):
     assert {(cause.step, advice in cause.remedy) for cause in causes(moved(**addresses), **options)} == {(None, True)}
 
 
+def test_the_remedy_names_the_command_that_follows():
+    assert "afterwards, run `ansible-playbook quorum.kubeadm.apply`" in causes(moved(cp1=CP1))[0].remedy
+
+
 def test_an_external_ca_issues_first():
     found = moved(cp1=CP1)
     names = found["cp1"]["damage"]["address"]["without_ca_key"]["/pki/apiserver.crt"] = [ADDRESSES["cp1"]]

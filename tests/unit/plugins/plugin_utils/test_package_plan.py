@@ -76,4 +76,4 @@ def test_verify_warns_of_a_key_near_its_end():
     world.found["w1"]["expiring_keys"] = [KEY]
     name, key, advice = warning(world)
     assert (name, key) == ("! No repository key expires within 30 days:", "w1: the key of kubernetes expires on 2026-12-29")
-    assert "quorum.kubeadm.site" in advice and advice.endswith("cluster_repository_key_url")
+    assert "quorum.kubeadm.apply" in advice and advice.endswith("cluster_repository_key_url")

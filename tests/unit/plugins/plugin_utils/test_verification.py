@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _time_left
 
+from builders.cluster_plan import LEASE
 from builders.verification import CONTROL_PLANES, HOSTS, NOW, TAINT, World, certificate, healthy, marked
 
 ABOVE = "could not run, for the reason above"
@@ -107,7 +108,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["nodes"].remove(w.node("w2")),
             NAMES[2],
-            "no Node exists for w2 any more: run `ansible-playbook quorum.kubeadm.site`, which registers it again",
+            "no Node exists for w2 any more: run `ansible-playbook quorum.kubeadm.apply`, which registers it again",
         ),
         (lambda w: w.node("w2").update(ready=False), NAMES[2], "w2 is not Ready: see `kubectl describe node w2`, and `journalctl -u kubelet` there"),
         (lambda w: w.node("w1").update(control_plane=True), NAMES[3], "w1 has the label node-role.kubernetes.io/control-plane"),
@@ -121,7 +122,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.node("cp2").update(control_plane=False),
             NAMES[4],
-            "cp2 lacks the label node-role.kubernetes.io/control-plane: run `ansible-playbook quorum.kubeadm.site`, which adds it",
+            "cp2 lacks the label node-role.kubernetes.io/control-plane: run `ansible-playbook quorum.kubeadm.apply`, which adds it",
         ),
         (lambda w: w.found["cp2"].update(state="worker"), NAMES[4], "cp2 is a worker according to its files"),
         (
@@ -170,13 +171,13 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.found["w2"]["resolved"].update(hosts_file=[]),
             NAMES[10],
-            "api.lab.test: /etc/hosts on w2 has no address for it and not 198.18.64.10: run `ansible-playbook quorum.kubeadm.site`",
+            "api.lab.test: /etc/hosts on w2 has no address for it and not 198.18.64.10: run `ansible-playbook quorum.kubeadm.apply`",
         ),
         (lambda w: w.found["w2"]["resolved"].update(addresses=[]), NAMES[10], "api.lab.test: w2 cannot resolve it: see /etc/resolv.conf there"),
         (
             lambda w: w.found["cp2"]["resolved"].update(stale_copies=["kube-system/kube-proxy-x7k2p"]),
             NAMES[10],
-            "api.lab.test: cp2 has outdated copies of /etc/hosts (kube-system/kube-proxy-x7k2p): run `ansible-playbook quorum.kubeadm.site`",
+            "api.lab.test: cp2 has outdated copies of /etc/hosts (kube-system/kube-proxy-x7k2p): run `ansible-playbook quorum.kubeadm.apply`",
         ),
         (lambda w: w.proxies["cp2"]["haproxy"]["backends"].pop(), NAMES[9], "HAProxy on cp2 does not have cp3"),
         (
@@ -235,7 +236,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["bootstrap_tokens"].append({"id": "012345", "description": "", "expires": None, "ours": True}),
             NAMES[16],
-            "012345: left by an interrupted run; to delete it, run `ansible-playbook quorum.kubeadm.site`",
+            "012345: left by an interrupted run; to delete it, run `ansible-playbook quorum.kubeadm.apply`",
         ),
         (
             lambda w: w.found["cp2"].update(certificates=[certificate("etcd-server", 6.9), certificate("apiserver", 12)]),
@@ -336,7 +337,7 @@ def test_kubelets_with_certificates_of_the_cluster() -> None:
     world.found["cp2"]["kubelet_serving"]["approver"] = "failed"
     assert kubelets_line(world).startswith(
         f"✗ {title}\n    w1: certificate: self-signed certificate\n    {see} on control planes, where requests are approved"
-        "\n    no request is approved on cp2: run `ansible-playbook quorum.kubeadm.site`\n"
+        "\n    no request is approved on cp2: run `ansible-playbook quorum.kubeadm.apply`\n"
     )
 
 
@@ -517,7 +518,7 @@ def test_a_node_that_never_joined_is_told_once() -> None:
     for host in ("cp3", "w3"):
         world.cluster["nodes"].remove(world.node(host))
         world.found[host].update(state="clean", api_ready=False)
-    assert [check.detail for check in world.verdict() if not check.passed] == ["cp3, w3 did not join: run `ansible-playbook quorum.kubeadm.site`"]
+    assert [check.detail for check in world.verdict() if not check.passed] == ["cp3, w3 did not join: run `ansible-playbook quorum.kubeadm.apply`"]
 
 
 def test_names_in_the_cluster_may_differ_from_the_inventory() -> None:
@@ -674,3 +675,10 @@ def test_a_zone_with_the_majority_of_etcd(zones: str, expected: list[tuple[bool,
     for name, zone in zip(CONTROL_PLANES, zones):
         world.node(name)["labels"] = {"topology.kubernetes.io/zone": zone}
     assert [(check.warning, check.detail) for check in world.verdict() if check.passed and "zone" in check.name] == expected
+
+
+def test_site_is_advised_where_apply_would_be_refused() -> None:
+    world = healthy()
+    world.cluster["lease"] = {**LEASE, "procedure": "reboot"}
+    world.cluster["nodes"].remove(world.node("w2"))
+    assert any("run `ansible-playbook quorum.kubeadm.site`, which registers it again" in check.detail for check in world.verdict())
