@@ -94,7 +94,7 @@
         - name: Queue the nodes
           ansible.builtin.add_host:
             name: "{{ item }}"
-            # Dedicated etcd hosts are visited one at a time too, before the control planes.
+            # Dedicated etcd hosts and separate proxies are visited one at a time too.
             groups: "{{ (item in walk.visits.workers) | ternary('visited_workers', 'visited_control_planes') }}{{ round | default('') }}"
             # All that a node has which the cluster alone knows.
             planned: "{{ (item in hostvars) | ternary(omit, planned) }}"

@@ -67,7 +67,7 @@
             visit_stage: work
 
         - name: Run the procedure's tasks
-          ansible.builtin.include_tasks: "{{ (inventory_hostname in plan.etcd_hosts) | ternary('etcd_host.yml', work) }}"
+          ansible.builtin.include_tasks: "{{ 'etcd_host.yml' if inventory_hostname in plan.etcd_hosts else 'proxy_host.yml' if 'standbys' in visit else work }}"
 
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: none_lost.yml

@@ -24,6 +24,10 @@
       when: visit.control_plane or inventory_hostname in plan.etcd_hosts
       register: __visit_still_spare
 
+    - name: Check again that the endpoint tolerates the loss of the proxy
+      ansible.builtin.include_tasks: ../maintenance/proxy_gate.yml
+      when: "'standbys' in visit"
+
 - name: Reboot the host
   ansible.builtin.include_role:
     name: quorum.kubeadm.reboot

@@ -18,6 +18,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
 
 
+def standbys(proxy: Host, situation: Situation) -> list[str]:
+    """The other proxies that answer."""
+    return [other.host for other in situation.proxies if other.host != proxy.host and other.found]
+
+
 def _visit(host: Host, situation: Situation) -> PlannedVisit:
     walk, leaves = situation.order["control_planes"], host in situation.leaving
     names = {other.host: other.name for other in [*situation.nodes, *situation.leaving]} if host.control_plane else {}
@@ -38,6 +43,8 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         enters=not host.etcd_only and (not leaves or is_in_service(host, situation)),
         returns=not host.etcd_only and not leaves,
     )
+    if host in situation.separate_proxies:
+        visit.update({"enters": False, "returns": False, "standbys": standbys(host, situation)})
     if situation.request.keeps_pods(host.host):
         visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
@@ -54,7 +61,7 @@ def _todo(situation: Situation) -> list[str]:
     procedure = situation.request.procedure
     own = set(procedure.todo(situation)).difference(completed(situation.request))
     left = situation.left_in_maintenance if procedure.walks else []
-    staying = [host for host in situation.with_kubelet if host.in_run]
+    staying = [host for host in situation.visitable if host.in_run]
     return [host.host for host in [*situation.leaving, *staying] if host.host in own or host.host in left]
 
 
@@ -78,7 +85,7 @@ def _notes(situation: Situation) -> dict[str, str]:
     ]
     return {
         host.host: ", ".join(note for name, note in said if name == host.host)
-        for host in [*situation.leaving, *situation.with_kubelet]
+        for host in [*situation.leaving, *situation.visitable]
         if any(name == host.host for name, _note in said)
     }
 
@@ -86,5 +93,5 @@ def _notes(situation: Situation) -> dict[str, str]:
 def _lease(situation: Situation) -> PlannedLease:
     before = (situation.lease or {"run": ""})["run"]
     # A machine that did not answer when it was looked at would end the run here, with or without --limit.
-    waits_for = [host.host for host in situation.with_kubelet if before and host.found]
+    waits_for = [host.host for host in situation.visitable if before and host.found]
     return PlannedLease(run=situation.request.own_run.name, left=situation.lease is not None, takes_over=before, waits_for=waits_for)

@@ -22,6 +22,8 @@ class Order(TypedDict):
     etcd: NotRequired[list[str]]
     """Dedicated etcd hosts, which come first."""
     control_planes: list[str]
+    proxies: NotRequired[list[str]]
+    """Those that are no nodes."""
     workers: list[str]
 
 
@@ -46,7 +48,7 @@ def walking_order(
 
 def all_hosts(order: Order) -> list[str]:
     """The hosts of an order, one after the other."""
-    return [*order.get("etcd", []), *order["control_planes"], *order["workers"]]
+    return [*order.get("etcd", []), *order["control_planes"], *order.get("proxies", []), *order["workers"]]
 
 
 def at_once(limit: int | str, workers: int) -> int:
@@ -67,6 +69,8 @@ def visits(order: Order, todo: Collection[str], limit: int | str) -> Visits:
         workers=[host for host in order["workers"] if host in todo],
         at_once=at_once(limit, len(order["workers"])),
     )
+    if "proxies" in order:
+        made["proxies"] = [host for host in order["proxies"] if host in todo]
     return {**made, "etcd": [host for host in order["etcd"] if host in todo]} if "etcd" in order else made
 
 
@@ -105,13 +109,14 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
         return "drained" if any(host in drained for host in hosts) else "not drained"
 
     kinds = {**dict.fromkeys(made.get("etcd", []), "etcd host"), **{host: f"control plane, {cost([host])}" for host in made["control_planes"]}}
+    kinds |= dict.fromkeys(made.get("proxies", []), "proxy")
     rows: list[tuple[Sequence[str], str]] = [([host], "; ".join([kind, *([notes[host]] if host in notes else [])])) for host, kind in kinds.items()]
     # Which of them go together is decided before each wave.
     kinds_of_workers = [list(hosts) for _drained, hosts in groupby(made["workers"], lambda host: host in drained)]
     for hosts in kinds_of_workers if made["at_once"] > 1 else [[host] for host in made["workers"]]:
         kind = f"workers, in waves of at most {min(made['at_once'], len(hosts))}" if len(hosts) > 1 else "worker"
         rows.append((hosts, "; ".join([f"{kind}, {cost(hosts)}", *(f"{host} {notes[host]}" for host in hosts if host in notes)])))
-    noun = "host" if made.get("etcd") else "node"
+    noun = "host" if made.get("etcd") or made.get("proxies") else "node"
     return [f"Plan: {procedure} visits {len(nodes)} {noun}{'' if len(nodes) == 1 else 's'}, in this order.", *aligned(rows)]
 
 

@@ -329,7 +329,7 @@ def _plan(request: Request) -> Plan:
         present=[host.name for host in situation.nodes if host.in_run and host.state in MEMBER_STATES],
         awaited=[host.name for host in situation.nodes if host.in_run],
         order=situation.order,
-        visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.with_kubelet]},
+        visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.visitable]},
         leaving={},
         left_behind=left_behind.planned(situation),
         endpoint_changes=False,

@@ -168,6 +168,8 @@ class PlannedVisit(TypedDict):
     returns: bool
     keeps_pods: NotRequired[bool]
     """It is not drained, although other nodes are."""
+    standbys: NotRequired[list[str]]
+    """Only of a proxy that is no node: the other proxies, one of which has to serve meanwhile."""
     forwarders: NotRequired[list[str]]
     """The proxies that forward no ports to it meanwhile."""
     backend: NotRequired[str]

@@ -100,6 +100,8 @@ class Procedure:
     # What it does to members of the cluster.
     writes: tuple[str, ...] = ()
     """The directories that must be writable on the nodes that it visits."""
+    visits_proxies: bool = False
+    """Whether it also visits the proxies that are no nodes."""
     stops_proxy: bool = True
     """Whether a visit may stop a node's HAProxy, so that the virtual IP has to leave it first."""
     stops_api_server: Callable[[Situation, Host], bool] = lambda _situation, _host: True

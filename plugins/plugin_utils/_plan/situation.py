@@ -249,6 +249,16 @@ class Situation:
         return [host for host in self.hosts.values() if host.node or host.etcd_only]
 
     @cached_property
+    def separate_proxies(self) -> list[Host]:
+        """The proxies that have no kubelet, in a procedure that visits them."""
+        return [host for host in self.proxies if not (host.node or host.etcd_only)] if self.request.procedure.visits_proxies else []
+
+    @cached_property
+    def visitable(self) -> list[Host]:
+        """The hosts that stay in the cluster, and that the procedure can visit."""
+        return [*self.with_kubelet, *self.separate_proxies]
+
+    @cached_property
     def members(self) -> list[Host]:
         """The nodes of this run that belong to the cluster."""
         return [host for host in self.nodes if host.in_run and host.state in MEMBER_STATES]
@@ -330,6 +340,8 @@ class Situation:
         healthy = [member["name"] for member in members_of(self.request) if member["healthy"]]
         etcd = [host for host in (*self.leaving, *self.hosts.values()) if host.etcd_only]
         etcd.sort(key=lambda host: (host.name in healthy, host.host == self.etcd_leader))
+        if self.separate_proxies:
+            order["proxies"] = sorted((host.host for host in self.separate_proxies), key=lambda host: host == self.active_router)
         return {**order, "etcd": [host.host for host in etcd]} if etcd else order
 
     @cached_property

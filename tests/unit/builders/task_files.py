@@ -88,6 +88,7 @@ def choices() -> dict[str, list[Any]]:
         "containerd_source": ["bundle", "repository"],
         "kubernetes_existing": [False, True],
         "kubernetes_source": ["bundle", "packages"],
+        "visit": [{}, {"standbys": []}],
         "__containerd_node": systems,
         "__kubernetes_node": systems,
     }

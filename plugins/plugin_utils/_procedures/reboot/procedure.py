@@ -17,9 +17,11 @@ REBOOT = Procedure(
     words=(TAKEOVER, *DRAIN_WORDS, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout", IGNORE_ADMISSION, *STOP_WORDS),
     switches=("reboot_all", "reboot_update"),
     numbers=("reboot_timeout",),
+    visits_proxies=True,
     independent=True,
     repeated_words=("reboot_all", "reboot_update"),
     obstacles=(plan.check_controller,),
     questions=lambda _host, _words: {"reboot_hint": True},
     todo=plan.todo,
+    warnings=plan.warnings,
 )
