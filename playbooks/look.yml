@@ -12,9 +12,19 @@
   tasks:
     - name: Gather facts and plan
       ansible.builtin.import_tasks: tasks/nodes/facts_and_plan.yml
+      vars:
+        __plan_may_wait: true
 
     # Evaluated once, where the condition of the next task would cost a process for each host.
     - name: End the play if no host installs packages
+      ansible.builtin.meta: end_play
+      when: planned.booting is not defined and planned.plan.repository_tests | length == 0
+
+    - name: Wait for new machines, and plan again
+      ansible.builtin.include_tasks: tasks/nodes/facts_and_plan.yml
+      when: planned.booting is defined
+
+    - name: End the play if no host of that plan installs packages
       ansible.builtin.meta: end_play
       when: planned.plan.repository_tests | length == 0
 

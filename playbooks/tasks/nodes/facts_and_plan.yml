@@ -59,5 +59,6 @@
         cluster: "{{ living.cluster | default(omit) }}"
         online: true
         must_pass: "{{ __plan_must_pass | default(true) }}"
+        may_wait: "{{ __plan_may_wait | default(false) }}"
       run_once: true
       register: planned

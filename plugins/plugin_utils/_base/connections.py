@@ -17,6 +17,7 @@ class Reason(NamedTuple):
     write: str
 
 
+UNREACHED = "could not be reached or read"
 UNKNOWN = "repair the connection, or exclude the host with --limit"
 BECOME_TIMEOUT = "waiting for privilege escalation prompt|Timed out waiting for become"
 # As sudo says it, if it gets that far.

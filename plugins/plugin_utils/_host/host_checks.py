@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_loopback_name
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import UNKNOWN, explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import UNKNOWN, UNREACHED, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import is_dns_name
@@ -33,7 +33,7 @@ def _unreached(situation: Situation, hosts: list[str]) -> Iterator[Problem]:
         # check_nodes_serve says this for the procedures that visit nodes.
         lost = [] if "walking" in situation.request.procedure.aspects else [host for host in alike if host in lost_members(situation)]
         gone = f"; if the machine is gone, run `{remove_command(lost)}`" if lost else ""
-        yield Problem(listed(alike), f"could not be reached or read{why}", (reason.write if reason else UNKNOWN) + gone)
+        yield Problem(listed(alike), UNREACHED + why, (reason.write if reason else UNKNOWN) + gone)
 
 
 def check_reached(situation: Situation) -> Iterator[Problem]:

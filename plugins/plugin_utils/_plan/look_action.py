@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import for
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import cloud_init
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import cloud_init, new_machines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.endpoint_name import with_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, claimed_ports, has_cloud, needs_pod_demands, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import CHOSEN_BY
@@ -63,8 +63,11 @@ class ActionModule(HostAction):
             host=str(variables.get("inventory_hostname", "")),
             words={word: str(variables[word]) for word in words if word in variables and not excess(variables[word])},
         )
-        asked, began = questions_for(with_name(inputs)), time.time()
-        told = self._ask(asked, task_vars)
+        asked = questions_for(with_name(inputs))
+        if (until := variables.get("planned", {}).get("booting", {}).get(variables.get("inventory_hostname"))) and not self._task.delegate_to:
+            began, told = new_machines.wait(lambda: self._ask(asked, task_vars), until)
+        else:
+            began, told = time.time(), self._ask(asked, task_vars)
         # Only the host knows a name that the inventory leaves out, if it is not the default.
         if (again := questions_for(with_name(inputs, told.get("node")))) != asked:
             asked, began = again, time.time()

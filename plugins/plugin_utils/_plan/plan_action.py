@@ -22,17 +22,20 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._etcd.topology import ETCD_TOPOLOGIES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host import new_machines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.gates.rules import Rules, read_rules, rule_lines, rule_warnings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.procedure_run import judge, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared, situation_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, ControllerFiles, Procedure
@@ -64,6 +67,15 @@ def _directories(task_vars: dict[str, Any]) -> list[str]:
     return [os.curdir, *(path if os.path.isdir(path) else os.path.dirname(path) for path in named if os.path.exists(path))]
 
 
+def _booting(request: Request, refused: RefusedPlan) -> dict[str, float]:
+    """The new machines that look.yml waits for before it plans again, each with the time at which it gives up."""
+    builds = request.procedure.gives_steps and "restoring" not in request.procedure.aspects and request.groups.control_planes
+    hosts = new_machines.awaited(situation_of(request)[0], refused.problems) if builds and request.silent else []
+    if hosts:
+        print_lines([f"Waiting at most {new_machines.PATIENCE:g} seconds for SSH on {abridged(hosts, 10)} ({explain(request.silent[hosts[0]]).wrong})."])
+    return dict.fromkeys(hosts, time.time() + new_machines.PATIENCE)
+
+
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
@@ -78,6 +90,7 @@ class ActionModule(ControllerAction):
         "cluster": {"type": "dict"},
         "online": {"type": "bool", "default": False},
         "must_pass": {"type": "bool", "default": True},
+        "may_wait": {"type": "bool", "default": False},
         "drained": HOSTS,
     }
 
@@ -121,6 +134,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         files = ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text), constants.DEFAULT_LOCAL_TMP)
+        request: Request | None = None
         try:
             request = self._request(arguments, task_vars)
             procedure, hosts = request.procedure, request.hosts
@@ -130,6 +144,8 @@ class ActionModule(ControllerAction):
         except RefusedPlan as refused:
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
+            if request and arguments["may_wait"] and not self._has_begun(task_vars) and (booting := _booting(request, refused)):
+                return {"changed": False, "booting": booting}
             text = str(refused)
             if self._has_begun(task_vars):
                 text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
