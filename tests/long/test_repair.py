@@ -123,6 +123,13 @@ def test_a_killed_procedure_is_continued_by_the_command_that_repair_names(cluste
         client.kubectl("uncordon", "w1")
     assert checks.assert_healthy(cluster, NODES).lines("^Cause: ") == []
 
+    # As docs/operations/power-off.md says: all machines shut down together.
+    machines.disconnect()
+    machines.docker("stop", "--time=210", *(node.container for node in NODES), seconds=240)
+    machines.power_on(*NODES)
+    assert_applied_nothing(repair.repaired(cluster, NO_CAUSE))
+    in_use.assert_intact(W1)
+
 
 @pytest.mark.needs(by_hand=by_hand.GUIDED)
 def test_an_adopted_cluster_is_repaired(cluster, vault):
