@@ -40,13 +40,7 @@
   when: "'kubelet' in change.components and not __visit_kept.unjudged"
 
 - name: Write the kubeadm patches
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubeadm_patches
-    rolespec_validate: false
-  vars:
-    kubeadm_patches_files: "{{ node.patches }}"
-    kubeadm_patches_node: {patches: "{{ found.node.patches }}"}
-  when: (node.patches + found.node.patches) | length > 0
+  ansible.builtin.import_tasks: ../nodes/patches.yml
 
 # Before any API server restarts: its kubelet then needs up to a minute to watch ConfigMaps again, and gives a new pod the old settings meanwhile.
 - name: Apply the kube-proxy configuration

@@ -7,14 +7,7 @@
   when: not node.left_to_upgrade
 
 - name: Write the kubeadm patches
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubeadm_patches
-    rolespec_validate: false
-  vars:
-    kubeadm_patches_files: "{{ node.patches }}"
-    kubeadm_patches_node: {patches: "{{ found.node.patches }}"}
-  # Also where those of an earlier run are to go.
-  when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
+  ansible.builtin.import_tasks: ../nodes/patches.yml
 
 # On a member, reconfigure does that, in step with the controller managers.
 - name: Shorten the kubelet's timeouts for the node loss budget

@@ -32,13 +32,7 @@
       register: __visit_etcd_pulled
 
 - name: Write the kubeadm patches
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubeadm_patches
-    rolespec_validate: false
-  vars:
-    kubeadm_patches_files: "{{ node.patches }}"
-    kubeadm_patches_node: {patches: "{{ found.node.patches }}"}
-  when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
+  ansible.builtin.import_tasks: ../nodes/patches.yml
 
 # There is no way back from a new etcd but this, so another host has one too. Once every control plane is done, none is needed.
 - name: Take an etcd snapshot
