@@ -141,6 +141,7 @@ rc:
   type: int
 """
 
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
@@ -255,7 +256,7 @@ def join(
                     reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
             if params["control_plane"]:
                 write_public(params["credentials"].get("ca_files") or {}, document, root)
-            with without_back_off(runner, root):
+            with without_back_off(runner, root) if params["control_plane"] else nullcontext():
                 result = kubeadm(runner, ["join"], [document])
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
