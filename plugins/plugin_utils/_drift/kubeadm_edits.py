@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Literal, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._encryption import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, structure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import api_server_fields
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._software.containerd_config import leaves
 
@@ -96,7 +96,7 @@ class _Pod(NamedTuple):
 
 
 def _pod(manifest: str, component: str) -> _Pod:
-    pod = drift.parse(manifest)
+    pod = structure.parse(manifest)
     spec = pod["spec"]
     (container,) = [one for one in spec["containers"] if one["name"] == component]
     spec["containers"].remove(container)
@@ -125,7 +125,7 @@ def _extra_volume(volume: Mapping[str, Any], mounts: list[Any]) -> dict[str, Any
 
 
 def _loses(there: Any, wanted: Any) -> bool:
-    return any(change.there for change in drift.changes(drift.by_name({"field": there}), drift.by_name({"field": wanted})))
+    return any(change.there for change in structure.changes(structure.by_name({"field": there}), structure.by_name({"field": wanted})))
 
 
 def _volume_edits(component: str, there: _Pod, wanted: _Pod) -> Iterator[Edit]:
@@ -162,8 +162,8 @@ def _pod_edits(component: str, there: _Pod, wanted: _Pod) -> Iterator[Edit]:
 
 
 def _kubelet_edits(there: str, wanted: str) -> Iterator[Edit]:
-    gets = leaves(drift.parse(wanted))
-    for path, value in leaves(drift.parse(there)).items():
+    gets = leaves(structure.parse(wanted))
+    for path, value in leaves(structure.parse(there)).items():
         # kubeadm sets these by what it finds on the node.
         if path == ("containerRuntimeEndpoint",) or (path, value) == (("resolvConf",), drift.SYSTEMD_RESOLVED):
             continue

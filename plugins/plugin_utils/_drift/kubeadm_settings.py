@@ -15,7 +15,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import URL_LOGIN
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, structure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template, from_vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version
@@ -73,7 +73,7 @@ def _is_same(edit: Edit, value: Any) -> bool:
         return False
     if edit.kind == "extraVolumes":
         return all(edit.value[0][name] == value[0][name] for name in ("hostPath", "mountPath"))
-    return bool(drift.by_name(edit.value) == drift.by_name(value))
+    return bool(structure.by_name(edit.value) == structure.by_name(value))
 
 
 def why_not_kept(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit]) -> str:
@@ -215,7 +215,7 @@ def check_upgrade(seen: drift.Seen, discards: bool, findings: Findings) -> dict[
         # What one kubelet has alone is in its patch.
         elif edit.kind != "field" or edit.path in shared:
             name = "kubelet" if edit.kind == "field" else "cluster"
-            documents[name] = with_edit(documents.get(name) or drift.parse(seen.cluster["documents"][name]), edit, described)
+            documents[name] = with_edit(documents.get(name) or structure.parse(seen.cluster["documents"][name]), edit, described)
             _check_files(seen, edit, findings)
     refuse(seen.plan, [] if discards else lost, findings)
     return {name: yaml.dump(document, Dumper=_GoDumper, width=10**6) for name, document in documents.items()}

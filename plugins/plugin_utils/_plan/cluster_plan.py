@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._bundle import bundle_checks, cluster_bundle
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates import expired_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._certificates.kubelet_certificates import kubelet_certificates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.structure import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.endpoint_plan import _balancer, _clients, _endpoint, _proxies

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import INCOMPLETE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import GRACE, PERIOD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_RECONFIGURE, RUN_REPAIR, abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.structure import parse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.new_defaults import switches_defaults_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.defaults.protection import Protection, off, on, remedy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import API_SERVER_MANIFEST, PATCHES, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import TOLERATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, structure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas.api_server_fields import PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents, kubeadm_patches
@@ -67,7 +67,7 @@ def _own_fields(stored: Mapping[str, Any], *implied: Mapping[str, Any]) -> dict[
     for path, value in leaves(stored).items():
         is_named = isinstance(value, list) and all(isinstance(item, dict) and "name" in item for item in value)
         rest = [item for item in value if _entry(item) not in map(_entry, given.get(path) or [])] if is_named else value
-        if drift.by_name({"field": rest}) and value != given.get(path):
+        if structure.by_name({"field": rest}) and value != given.get(path):
             fields[path] = rest
     return fields
 
@@ -170,7 +170,7 @@ def _kube_proxy(facts: Facts, description: Description) -> None:
     if "kube-proxy" not in facts.cluster["addons"]:
         description.note("stays", "kube-proxy", "is not installed")
         return
-    manifests = (document for document in yaml.load_all(facts.defaults["addons"], drift.LOADER) if document)
+    manifests = (document for document in yaml.load_all(facts.defaults["addons"], structure.LOADER) if document)
     default = next(one["data"]["config.conf"] for one in manifests if (one["kind"], one["metadata"]["name"]) == ("ConfigMap", "kube-proxy"))
     stored = mapping(facts.cluster["documents"]["kube_proxy"])
     implied = timings.quicker_sync(stored) if description.situation(facts).inputs.node_loss_budget else {}

@@ -14,7 +14,7 @@ from typing import Any, Literal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.settings_files import File
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import parse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.structure import parse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._endpoint.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs

@@ -13,7 +13,8 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.edits.kubeadm_objects import split_image
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import Report
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, parse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.structure import parse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.schemas import tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import minor
 

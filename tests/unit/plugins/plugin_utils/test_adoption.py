@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.des
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, node_settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import settings_files as paths
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, structure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._kubeadm import api_server_files, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, hand_edits, inventory_files, summary
@@ -287,7 +287,7 @@ def test_what_the_collection_has_rendered_is_rendered_again():
         found["kubelet"]["has_node_ip"] = True
     description = drafted(facts)
     again = description.situation(facts)
-    assert drift.by_name(kubeadm_documents.cluster_configuration(again)) == drift.by_name(configuration)
+    assert structure.by_name(kubeadm_documents.cluster_configuration(again)) == structure.by_name(configuration)
     assert api_server_files.files(again.inputs) == api_server_files.files(situation.inputs)
     assert [description.shared.get(name) for name in ("encryption_keys", "extra_sans", "etcd_election_timeout")] == [keys, ["a.test"], 500]
     assert {"kubeadm_defaults", "audit_policy"}.isdisjoint(description.shared)
