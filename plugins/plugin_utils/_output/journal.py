@@ -120,7 +120,8 @@ class Journal:
         self.unreachable.discard(outcome.host)
         if outcome.status != "skipped" and not task.is_builtin(*BOOKKEEPING):
             phase.hosts.add(host)
-        if outcome.changed and (outcome.status == "ok" or outcome.ignored):
+        # A command that fails always reports a change; undelete does so only if it has written objects.
+        if outcome.changed and (outcome.status == "ok" or outcome.ignored or task.runs("_undelete")):
             phase.changes.setdefault(task.name, []).append(host)
             self.hosts.add(host)
         notes = [self.note("warning", outcome, as_text(text)) for text in outcome.result.get("warnings") or ()]

@@ -335,3 +335,19 @@ def test_the_end_says_once_where_kubectl_runs(terminal):
         terminal.printed(Text(f"see `kubectl --kubeconfig /etc/kubernetes/admin.conf describe node {node}`"), 1)
     terminal.finish(2, failed=False)
     assert terminal.words[2:-1] == ["Run kubectl as root on a control plane."]
+
+
+@pytest.mark.parametrize(
+    ("action", "changed", "hosts"),
+    [("quorum.kubeadm._undelete", True, ["cp2"]), ("quorum.kubeadm._undelete", False, []), ("ansible.builtin.command", True, [])],
+)
+def test_what_a_failed_undelete_has_written_counts_as_a_change(terminal: Terminal, action: str, changed: bool, hosts: list[str]) -> None:
+    outcome = failure("cp1", Task("Create", action, once=True), "1 problem; see the messages above", changed=changed, delegate="cp2")
+    terminal.printed(Text("2 of 3 objects were written.", "error"), 1)
+    terminal.ended(outcome, 1)
+    terminal.finish(1, failed=True)
+    assert terminal.words[-1].endswith(f", {len(hosts) or 'none'} changed.")
+    result = Result("undelete", check_mode=False)
+    result.journal.begin("Undelete", 0)
+    result.record(outcome)
+    assert result.document("failed", 1)["hosts"]["changed"] == hosts
