@@ -25,7 +25,7 @@ CASES = {
     "failing": ({"found": {"node": {"uploads": {"last": "2027-01-01T00:00:00Z", "problem": "AccessDenied"}}}}, True),
     "joined": ({"step": "join"}, True),
     "slow": ({"step": "join"}, True),
-    "restored": ({"step": "join", "restore": {}}, False),
+    "restored": ({"step": "join", "words": {"restore": "newest"}}, False),
     "worker": ({"step": "join", "control_plane": False}, False),
 }
 TIMEOUT = '#!/bin/sh\necho "$HOST" >> "$LOG"\ncase $HOST in failing) exit 1;; slow) exit 124;; esac\n'
@@ -39,7 +39,8 @@ def test_a_new_or_failing_upload_is_made_at_once(tmp_path: Path) -> None:
     hosts = {}
     for host, (own, _uploads) in CASES.items():
         nodes = {host: {"control_plane": own.get("control_plane", True), "step": own.get("step", "none")}}
-        plan = {"restore": own.get("restore"), "nodes": nodes}
+        # As in a restore that is continued.
+        plan = {"restore": None, "words": own.get("words", {}), "nodes": nodes}
         hosts[host] = {**UPLOADED, **own, "plan": plan, "ansible_connection": "local", "ansible_python_interpreter": "{{ ansible_playbook_python }}"}
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOST": "{{ inventory_hostname }}", "LOG": str(tmp_path / "log")}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))

@@ -9,7 +9,7 @@
   when:
     - plan.nodes[inventory_hostname].control_plane | default(false) and not ansible_check_mode
     # A repeated restore of the newest archive has to find the same one.
-    - plan.restore is none
+    - "'restore' not in plan.words"
     # The role has warned of a destination that it cannot list.
     - __snapshot_uploads_tested.rc | default(0) == 0
     - >-
@@ -31,8 +31,8 @@
   ansible.builtin.debug:
     msg: >-
       Warning: the upload of an archive on {{ inventory_hostname }}
-      {{ 'is still running' if __site_upload.rc == 124 else 'has failed: ' ~ __status.problem | default('no reason was recorded', true) }}.
+      {{ 'is still running' if __site_upload.rc == 124 else 'has failed: ' ~ __upload_status.problem | default('no reason was recorded', true) }}.
       See `journalctl -u quorum-snapshot-uploads` there.
   vars:
-    __status: "{{ __site_upload_status.content | default('') | b64decode | default('{}', true) | from_json }}"
+    __upload_status: "{{ __site_upload_status.content | default('') | b64decode | default('{}', true) | from_json }}"
   when: __site_upload.rc | default(0) != 0

@@ -140,7 +140,8 @@ def _defragmentation(situation: Situation) -> Protection:
 def protections(situation: Situation) -> Iterator[Protection]:
     yield from _backups(situation)
     # This run makes the first upload, and reports it itself.
-    uploads = situation.inputs.snapshot_destination and situation.request.procedure.gives_steps and not situation.request.restoration
+    procedure = situation.request.procedure
+    uploads = situation.inputs.snapshot_destination and procedure.gives_steps and "restoring" not in procedure.aspects
     if not uploads or any(_ages(situation)):
         yield _off_site(situation)
     yield from _renewal(situation)
