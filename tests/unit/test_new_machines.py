@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import socket
+import tempfile
 import time
 from dataclasses import replace
 from pathlib import Path
@@ -21,6 +22,7 @@ from builders.ansible_programs import CONFIGURATION, run_without_modules
 from builders.cluster_plan import ADDRESSES, CLUSTER, INPUTS, SIX, cluster, living, node, request
 
 REFUSED = "ssh: connect to host 192.0.2.11 port 22: Connection refused"
+NOT_FETCHED = {"cluster_fetch_kubeconfig_to": f"{tempfile.gettempdir()}/never-fetched"}
 WITHOUT_W3 = cluster(nodes=[one for one in CLUSTER["nodes"] if one["name"] != "w3"])
 RENAMED = cluster(nodes=[{**one, "name": one["name"].replace("w3", "ip-23")} for one in CLUSTER["nodes"]])
 # Refuses until the file `attempts` has two lines.
@@ -35,7 +37,8 @@ cat answer
 @pytest.mark.parametrize(
     ("silent", "said", "state", "waits"),
     [
-        (SIX, REFUSED, {}, True),
+        (SIX, REFUSED, {"inputs": NOT_FETCHED}, True),
+        (SIX, REFUSED, {}, False),
         (("cp2", "w1"), "Connection closed by UNKNOWN port 65535", {}, True),
         (("w3",), REFUSED, {"found": living(), "cluster": WITHOUT_W3}, True),
         (("w3",), REFUSED, {"found": living(), "cluster": CLUSTER}, False),
@@ -43,8 +46,8 @@ cat answer
         (("lb1",), REFUSED, {"found": living(), "cluster": CLUSTER, "proxies": ("lb1", "lb2")}, False),
         (SIX[:3], REFUSED, {"found": living()}, False),
         (SIX, REFUSED, {"inputs": {"cluster_fetch_kubeconfig_to": __file__}}, False),
-        (SIX, "Permission denied (publickey).", {}, False),
-        (SIX, REFUSED, {"inputs": {"cluster_swap": "maybe"}}, False),
+        (SIX, "Permission denied (publickey).", {"inputs": NOT_FETCHED}, False),
+        (SIX, REFUSED, {"inputs": {**NOT_FETCHED, "cluster_swap": "maybe"}}, False),
     ],
 )
 def test_who_is_waited_for(silent: tuple[str, ...], said: str, state: dict[str, Any], waits: bool) -> None:
@@ -64,6 +67,7 @@ def test_the_wait_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.slow
 def test_the_plan_is_made_once_the_machine_answers(tmp_path: Path) -> None:
     variables = {**INPUTS, "ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3", "ansible_pipelining": True, "ansible_become": False}
+    variables |= NOT_FETCHED
     plays = [{"import_playbook": "quorum.kubeadm.look", "vars": {"procedure": "apply"}}]
     files = {
         "hosts.json": json.dumps({"control_planes": {"hosts": {"cp1": {"ansible_host": ADDRESSES["cp1"]}}}, "all": {"vars": variables}}),

@@ -35,8 +35,9 @@ def _are_new(situation: Situation, silent: list[str]) -> bool:
         return all(situation.hosts[host].node for host in silent) and others.issuperset(node["name"] for node in cluster["nodes"])
     if situation.request.found:
         return not any(host.in_service for host in situation.hosts.values())
-    # Where nothing answers, only the controller can know of a cluster.
-    return not os.path.exists(situation.inputs.fetch_kubeconfig_to)
+    # Where nothing answers, only a kubeconfig that was never fetched tells new machines from a cluster that is down.
+    kubeconfig = situation.inputs.fetch_kubeconfig_to
+    return bool(kubeconfig) and not os.path.exists(kubeconfig)
 
 
 def awaited(situation: Situation, problems: Iterable[Problem]) -> list[str]:
