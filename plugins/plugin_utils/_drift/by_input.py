@@ -29,7 +29,7 @@ INPUTS = (
     ("authorization-config|authorization\\.yaml", "authorization_config"),
     ("admission[-.]c|admission\\.yaml|volume(?:Mount)?s\\.\\S*admission", "admission_config"),
     ("kubelet-certificate-authority|serverTLSBootstrap", "kubelet_serving_certificates"),
-    ("node-monitor-|nodeLease|nodeStatus|toleration-seconds|leader-elect-|(?i:budget|evicted)", "node_loss_budget"),
+    ("node-monitor-|nodeLease|nodeStatus|minSyncPeriod|toleration-seconds|leader-elect-|(?i:budget|evicted)", "node_loss_budget"),
     ("(?:kube|system)Reserved", "reserve_resources"),
     ("endpoint-reconciler", "pods_use_endpoint"),
     ("election-timeout|heartbeat-interval", "etcd_election_timeout"),

@@ -89,11 +89,12 @@ def last_snapshot(situation: Situation) -> str:
 
 def check_rolled_back(situation: Situation) -> Iterator[Problem]:
     """The inventory still has the version after `rollback`, and an `apply` for something else would install it for good."""
-    wanted, there = situation.inputs.kubernetes_version, situation.configured_version or ""
-    is_part_of_apply = situation.request.procedure.playbook == "quorum.kubeadm.apply"
-    if is_part_of_apply and minor(there) < minor(wanted) and not situation.upgrade_under_way and f"/before-trial-{wanted}-" in last_snapshot(situation):
+    if situation.request.procedure.playbook != "quorum.kubeadm.apply" or situation.upgrade_under_way or not (versions := _versions(situation)):
+        return
+    (there, tried), wanted = versions, situation.inputs.kubernetes_version
+    if f"/before-trial-{tried}-" in last_snapshot(situation):
         write = f"write {there} to stay, or run `ansible-playbook quorum.kubeadm.upgrade` to install {wanted} for good"
-        yield Problem("cluster_kubernetes_version", f"is {wanted}, whose trial was taken back", write)
+        yield Problem("cluster_kubernetes_version", f"is {wanted}, but the trial of {tried} was taken back", write)
 
 
 def check_finish_is_meant(situation: Situation) -> Iterator[Problem]:

@@ -214,6 +214,13 @@ def test_only_upgrade_installs_a_version_whose_trial_was_rolled_back(last, is_re
         route.upgrade_check(as_stage(alone, ""))
 
 
+def test_a_version_on_the_way_whose_trial_was_rolled_back_is_refused_too():
+    there, inputs = existing(OLD), {"cluster_kubernetes_version": "1.38.0", "cluster_upgrade_path": [NEW, "1.38.0"]}
+    there["found"]["cp2"]["upgrade"]["snapshots"] = [f"/before-trial-{NEW}-20260601T170000Z.db"]
+    with pytest.raises(RefusedPlan, match=f"the trial of {NEW} was taken back"):
+        route.upgrade_check(as_stage(request(procedure="upgrade", inputs=inputs, **there), ""))
+
+
 @pytest.mark.parametrize("words", [{}, {"skip_rehearsal": "yes"}])
 def test_the_rehearsal_can_be_skipped(words):
     first(existing(OLD), words=words, said=frozenset(words))
@@ -264,6 +271,11 @@ def test_a_stage_takes_the_variables_of_other_stages_and_the_runs_own_lease():
     made = make_plan(as_stage(asked, ""))
     assert (made["words"], made["lease"]["left"], made["lease"]["waits_for"]) == ({}, False, [])
     assert as_stage(replace(asked, lease_verdict="alive"), "").cluster["lease"]
+
+
+def test_the_budget_is_named_for_its_field_of_kube_proxy():
+    difference = Difference("kube-proxy iptables.minSyncPeriod", "", "", "100ms", "reconfigure")
+    assert by_input.input_of(difference, {"security_profile": "hardened"}) == "cluster_node_loss_budget"
 
 
 def test_the_plan_has_one_line_for_each_input():
