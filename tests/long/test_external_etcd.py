@@ -17,6 +17,7 @@ from harness.machines import CP1, CP2, ETCD1, ETCD2, ETCD3, ETCD_HOSTS, W1, Mach
 
 NODES = (CP1, CP2, W1)
 DEDICATED = {"cluster_etcd_topology": "dedicated"}
+PROXIES = tuple(Machine(f"lb{number}", f"{machines.NETWORK.addresses}3{number}") for number in (1, 2))
 CLIENT = "/etc/kubernetes/pki/apiserver-etcd-client.crt"
 
 
@@ -90,7 +91,10 @@ def test_a_dead_member_is_replaced_under_another_name_and_certificates_are_renew
 
 @pytest.mark.needs(nodes=NODES, built=False)
 def test_someone_elses_etcd_is_used_and_left_alone(cluster, vault, tmp_path):
-    machines.create(ETCD1)
+    """Also the only cluster with separate proxies."""
+    machines.create(ETCD1, *PROXIES)
+    with cluster.inventory.editing("hosts.yml") as groups:
+        groups["proxies"] = {"hosts": {proxy.name: {"ansible_host": proxy.address} for proxy in PROXIES}}
     directory = "/etc/kubernetes/etcd-client"
     files = {f"{directory}/{name}": text for name, text in by_hand.serve_etcd(ETCD1, VERSION).items()}
     external = dict(zip(("caFile", "certFile", "keyFile"), files, strict=True), endpoints=[f"https://{ETCD1.address}:2379"])
@@ -105,6 +109,9 @@ def test_someone_elses_etcd_is_used_and_left_alone(cluster, vault, tmp_path):
     cluster.run("site")
     cluster.inventory.write("hosts.yml", hosts)
     cluster.run("site").says("^  cp2 +joined as a control plane$")
+    boots = {proxy: proxy.booted_at() for proxy in PROXIES}
+    assert_no_request_lost(cluster.run("reboot", "--limit=proxies", reboot_all="yes"))
+    assert [proxy for proxy in PROXIES if proxy.booted_at() == boots[proxy]] == []
     assert_converged(cluster, NODES)
     report(*cluster.run("verify").says("^✓ The external etcd is healthy").lines("etcd"))
 
@@ -115,7 +122,7 @@ def test_someone_elses_etcd_is_used_and_left_alone(cluster, vault, tmp_path):
     cluster.start_command("extract", "ansible", "localhost", vault, "-m", "quorum.kubeadm.snapshot_extract", "-a", arguments).succeeds()
     assert b"/registry/minions/cp2" in (tmp_path / "etcd.db").read_bytes()
 
-    by_hand.adopt(cluster, vault)
+    by_hand.adopt(cluster, vault, "-i", ",".join(proxy.address for proxy in PROXIES))
     described = cluster.inventory.read("group_vars/all/cluster.yml")
     assert (described["cluster_etcd_topology"], described["cluster_kubeadm_config"]["etcd"]) == ("external", {"external": external})
     cluster.run("verify", vault).says("no drift")

@@ -124,11 +124,13 @@ def test_a_killed_procedure_is_continued_by_the_command_that_repair_names(cluste
     assert checks.assert_healthy(cluster, NODES).lines("^Cause: ") == []
 
     # As docs/operations/power-off.md says: all machines shut down together.
+    ledger = client.get("pod/ledger-0")["metadata"]["uid"]
     machines.disconnect()
     machines.docker("stop", "--time=210", *(node.container for node in NODES), seconds=240)
     machines.power_on(*NODES)
     assert_applied_nothing(repair.repaired(cluster, NO_CAUSE))
     in_use.assert_intact(W1)
+    assert (client.get("pod/ledger-0")["metadata"]["uid"], client.cordoned()) == (ledger, [])
 
 
 @pytest.mark.needs(by_hand=by_hand.GUIDED)
