@@ -122,7 +122,6 @@ class FilterModule:
             "_standing": standing,
             "_still_cordoned": still_cordoned,
             "_unless_skipped": unless_skipped,
-            "_visited_at_once": visited_at_once,
             "_wave_group_sizes": wave_group_sizes,
             "_why_failed": why_failed,
             "_with_etcd_hosts": with_etcd_hosts,

@@ -121,6 +121,11 @@ def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_pat
     assert of_packages == ["apt_source", "_apt_packages", "_apt_packages", "_apt_packages:latest", "apt_source", "_apt_packages"], done.output
 
 
+def test_an_upgrade_prepares_all_workers_together_and_the_control_planes_in_turn():
+    serial = {play["name"]: play.get("serial") for play in read(ROOT / "playbooks/tasks/upgrade/one_version.yml")}
+    assert (serial["Prepare the control planes"], serial["Prepare the workers"]) == (1, None)
+
+
 @pytest.mark.slow
 def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: Path) -> None:
     """In a user's play that ignores unreachable hosts. Without proxies, the task after the lost one loops over nothing."""

@@ -30,7 +30,6 @@
 - name: Prepare the workers
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
-  serial: "{{ hostvars | default({}) | quorum.kubeadm._visited_at_once }}"
   ignore_unreachable: true
   vars: *prepared
   tasks: *preparation

@@ -64,7 +64,7 @@ def daemon_set(deployment: KubernetesObject) -> KubernetesObject:
     digest = hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
     return {
         **_object(DAEMON_SET, labels=POD_LABELS, annotations={TEMPLATE_HASH: digest}),
-        "spec": {"selector": {"matchLabels": POD_LABELS}, "updateStrategy": {"rollingUpdate": {"maxUnavailable": "10%"}}, "template": template},
+        "spec": {"selector": {"matchLabels": POD_LABELS}, "updateStrategy": {"rollingUpdate": {"maxUnavailable": "25%"}}, "template": template},
     }
 
 

@@ -155,6 +155,10 @@ def test_our_traffic_distribution_is_not_reported_as_the_owners_edit():
     assert [len(one["objects"]["service"]["kept"]) for one in reports] == [0, 1]
 
 
+def test_a_change_of_the_daemon_set_takes_four_rounds_in_a_cluster_of_any_size(cluster):
+    assert known.daemon_set(cluster.live[known.DEPLOYMENT])["spec"]["updateStrategy"] == {"rollingUpdate": {"maxUnavailable": "25%"}}
+
+
 def test_the_daemon_set_does_not_hide_a_deleted_deployment(cluster, tmp_path):
     def get(path):
         if "?" in path:
