@@ -14,7 +14,6 @@ from runs import ROOT
 
 sys.path.insert(0, str(ROOT / "tests/long"))
 
-from harness import machines
 from harness.cluster import Cluster
 from harness.commands import command
 from harness.lab import Lab
@@ -22,8 +21,6 @@ from harness.lab import Lab
 # Seconds for one run.
 LIMIT = 3600
 TICKS = os.sysconf("SC_CLK_TCK")
-# Of the SSH servers and of their children that have ended.
-SESSIONS = """cat /proc/[0-9]*/stat 2> /dev/null | awk '$2 ~ /^.sshd/ { sum += $14 + $15 + $16 + $17 } END { print sum + 0 }'"""
 
 
 class Cost(NamedTuple):
@@ -32,16 +29,14 @@ class Cost(NamedTuple):
     seconds: float
     controller: float
     """In Ansible and the collection's plugins."""
-    sessions: float
-    """In modules on the hosts, and in the programs that they start, such as kubeadm."""
     idle: float
     result: dict[str, Any]
     """The run's result file."""
 
     @property
-    def cluster(self) -> float:
-        """In everything else: Kubernetes, etcd, containerd and the proxies."""
-        return self.seconds - self.controller - self.sessions - self.idle
+    def hosts(self) -> float:
+        """In everything else: the modules, the programs that they start, and the cluster itself."""
+        return self.seconds - self.controller - self.idle
 
     def visits(self, hosts: str) -> list[float]:
         """The seconds of each visit to a host whose name begins so."""
@@ -56,10 +51,6 @@ def _idle() -> float:
 def _controller() -> float:
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
-
-
-def _sessions() -> list[float]:
-    return [int(node.run("sh", "-c", SESSIONS)) / TICKS for node in machines.NODES]
 
 
 class Bench:
@@ -85,14 +76,12 @@ class Bench:
 
     def run(self, playbook: str, *words: str, **variables: object) -> Cost:
         """A run that fails ends the benchmark."""
-        sessions, controller, idle, began = _sessions(), _controller(), _idle(), time.monotonic()
+        controller, idle, began = _controller(), _idle(), time.monotonic()
         self.cluster.start(playbook, *words, **variables).succeeds(LIMIT)
         seconds, controller, idle = time.monotonic() - began, _controller() - controller, _idle() - idle
-        # A machine that has rebooted counts from zero.
-        in_sessions = sum(after - before if after >= before else after for before, after in zip(sessions, _sessions(), strict=True))
         processors = os.cpu_count() or 1
         result = json.loads((self.logs / "result.json").read_text())
-        return Cost(seconds, controller / processors, in_sessions / processors, idle / processors, result)
+        return Cost(seconds, controller / processors, idle / processors, result)
 
     def failed_requests(self) -> str:
         """What the last run has reported about the requests to the API, if it has measured them."""
