@@ -41,8 +41,7 @@ def _lost_machine(machine: Machine, when: str, run_apply: str) -> Cause:
         [machine.host],
         "the cloud controller manager has deleted the Node, because the cloud no longer has the machine",
         [f"the event DeletingNode of {when}", *(["its etcd member remains"] if machine.etcd else [])],
-        f"to replace it, write the new machine's address and cluster_provider_id, and {run_apply}; "
-        f"otherwise run `{remove_command([machine.host])}`",
+        f"to replace it, write the new machine's address and cluster_provider_id, and {run_apply}; otherwise run `{remove_command([machine.host])}`",
         rank=Rank.MACHINE,
         explains=("Every host is reachable", *(ETCD_LINES if machine.etcd else CONTROL_PLANE_LINES if machine.control_plane else NODE_LINES)),
     )
