@@ -1993,7 +1993,7 @@ def test_the_virtual_ip_stays_while_haproxy_keeps_running(procedure: str) -> Non
 
 def test_a_virtual_ip_is_handed_over_by_those_that_may_have_it() -> None:
     made = walked(found={**living(), "lb1": node("lb1"), "lb2": node("lb2")}, proxies=("lb1", "lb2"))
-    assert {visit["address"] for visit in made["visits"].values()} == {""}
+    assert {host: visit["address"] for host, visit in made["visits"].items() if visit["address"]} == {"lb1": "198.18.64.10", "lb2": "198.18.64.10"}
 
 
 @pytest.mark.parametrize(
