@@ -70,7 +70,7 @@ def test_verify_wants_both_virtual_ips_on_one_proxy():
     world.plan["inputs"]["endpoint_second_address"] = "FD00::10"
     for host, found in world.found.items():
         found["interfaces"] = [{"addresses": [{"address": {"cp1": "198.18.64.10", "cp2": "fd00::10"}.get(host)}]}]
-    assert failed(world) == ["198.18.64.10 is on cp1, but fd00::10 is on cp2: run `ansible-playbook quorum.kubeadm.site`"]
+    assert failed(world) == ["198.18.64.10 is on cp1, but fd00::10 is on cp2: run `ansible-playbook quorum.kubeadm.apply`"]
 
 
 def test_verify_wants_a_service_of_the_second_family():
