@@ -80,7 +80,7 @@ class Facts:
     def run_apply(self) -> str:
         """For the time after this repair, which may hold the Lease itself."""
         lease = (self.cluster or {}).get("lease")
-        return run_apply(lease if lease and lease["procedure"] != "repair" else None, self.found)
+        return run_apply(lease if lease and self.judge(lease["run"]) != "own" else None, self.found)
 
     @property
     def command(self) -> str:
