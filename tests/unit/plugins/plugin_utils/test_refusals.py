@@ -599,7 +599,7 @@ WRITTEN = [
         "{cluster_pod_network: manifests, cluster_pod_network_manifests: ['https://github.com/flannel-io/flannel/blob/master/Documentation/kube-flannel.yml']}",
         "is a web page, not the raw file; write https://github.com/flannel-io/flannel/raw/master/Documentation/kube-flannel.yml",
     ),
-    ("cluster_calico_mtu: 1450", "see docs/reference/inputs.md"),
+    ("cluster_calico_wireguard: true", "see docs/reference/inputs.md"),
     ("cluster_ignore_preflight_errors: [Mem, '']", "has '', which kubeadm does not know; write one of all, CRI"),
     ("cluster_kubeadm_config: {apiServer: {certSANs: k8s.example.org}}", "write a list of strings, such as [k8s.example.org]"),
     ("cluster_kubeadm_node_config: {localAPIEndpoint: {bindPort: 8443}}", "write cluster_node_address for the address; the port is always 6443"),
