@@ -207,7 +207,7 @@ def after(world, command):
         world = world._replace(holder="failed")
     else:
         world = world._replace(lease="", holder="dead")
-    if name in ("site", "restore") and world.lost and world.machine == "blank":
+    if name in ("apply", "site", "restore") and world.lost and world.machine == "blank":
         return world._replace(lost="", machine="dead", is_member=True)
     if name == "remove_node" and world.lost and f"remove={world.lost}" in command:
         # Its owner installs a new machine.
