@@ -227,6 +227,11 @@ def is_only_borrowed(lease: Mapping[str, Any]) -> bool:
     return bool(lease.get("borrower") == lease["procedure"])
 
 
+def entered_hosts(lease: Mapping[str, Any] | None) -> set[str]:
+    """The names of the hosts whose visit a parsed Lease records as begun."""
+    return {step.partition(" enters ")[2] for step in lease["steps"]} if lease else set()
+
+
 def strict_budgets(budgets: Iterable[Mapping[str, Any]]) -> list[Budget]:
     """Return the PodDisruptionBudgets, out of all, that have pods and let none of them go."""
     statuses = [(one["metadata"], one.get("status", {})) for one in budgets]

@@ -29,4 +29,5 @@ def reboot_required(runner: Callable[..., Result], ask: bool, root: Path) -> boo
         return False
     # The other lines name packages that are not installed.
     shown = runner(["rpm", "--query", "--queryformat=%{INSTALLTIME}\\n", *_NEED_REBOOT], timeout=60).stdout
-    return any(int(line) > Process(1, root / "proc").started() for line in shown.splitlines() if line.isdigit())
+    installed = [int(line) for line in shown.splitlines() if line.isdigit()]
+    return bool(installed) and max(installed) > Process(1, root / "proc").started()

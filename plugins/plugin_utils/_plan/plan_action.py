@@ -69,7 +69,7 @@ def _directories(task_vars: dict[str, Any]) -> list[str]:
 
 def _booting(request: Request, refused: RefusedPlan) -> dict[str, float]:
     """The new machines that look.yml waits for before it plans again, each with the time at which it gives up."""
-    builds = request.procedure.gives_steps and "restoring" not in request.procedure.aspects and request.groups.control_planes
+    builds = request.procedure.builds and request.groups.control_planes
     hosts = new_machines.awaited(situation_of(request)[0], refused.problems) if builds and request.silent else []
     if hosts:
         print_lines([f"Waiting at most {new_machines.PATIENCE:g} seconds for SSH on {abridged(hosts, 10)} ({explain(request.silent[hosts[0]]).wrong})."])

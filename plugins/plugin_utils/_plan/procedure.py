@@ -159,6 +159,11 @@ class Procedure:
     """The lines at the end, in place of the usual ones."""
 
     @property
+    def builds(self) -> bool:
+        """Whether hosts initialise or join, other than in a restore."""
+        return self.gives_steps and "restoring" not in self.aspects
+
+    @property
     def replaces_packages(self) -> bool:
         """Whether members get other versions of Kubernetes and containerd. That can wait, so disk pressure is refused, where urgent work is only warned."""
         return self.next_upgrade is not Procedure.next_upgrade

@@ -8,7 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.suspension import resume_command
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import MAINTENANCE, SUSPENDED, holding_procedure, is_only_borrowed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import (
+    MAINTENANCE,
+    SUSPENDED,
+    entered_hosts,
+    holding_procedure,
+    is_only_borrowed,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
@@ -98,7 +104,7 @@ def _leaving(facts: Facts) -> list[str]:
     lease = (facts.cluster or {}).get("lease")
     if not lease or lease["procedure"] != REMOVAL:
         return []
-    entered = {step.partition(" enters ")[2] for step in lease["steps"]}
+    entered = entered_hosts(lease)
     return [*_in_maintenance(facts), *(host for host, machine in facts.hosts.items() if machine.name in entered)]
 
 

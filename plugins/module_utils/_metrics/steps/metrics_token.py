@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import json
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
@@ -14,24 +12,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.module_steps 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._certificates.key_pairs import decoded
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._probes.credentials import claims
 
 # Of the ServiceAccount and its Secret in roles/metrics/files/access.yml.
 NAME, NAMESPACE = "quorum-metrics", "--namespace=kube-system"
-
-
-def _key_id(token: str) -> str:
-    header = decoded(f"{token.partition('.')[0]}==".replace("-", "+").replace("_", "/"))
-    try:
-        return str(json.loads(header).get("kid", ""))
-    except ValueError:
-        return ""
 
 
 def renew(kubectl: Kubectl) -> bool:
     """Return whether the token was deleted. The controller manager then writes a new one, and the old one is invalid at once."""
     stored = decoded(kubectl(NAMESPACE, "get", "secret", NAME, "--output=jsonpath={.data.token}"))
     # During a rotation several keys are valid, and only a new token tells which of them signs.
-    if not stored or _key_id(stored) == _key_id(kubectl(NAMESPACE, "create", "token", NAME, "--duration=10m")):
+    if not stored or claims(stored, 0).get("kid") == claims(kubectl(NAMESPACE, "create", "token", NAME, "--duration=10m"), 0).get("kid"):
         return False
     kubectl(NAMESPACE, "patch", "secret", NAME, "--type=merge", '--patch={"data": {"token": null}}')
     return True

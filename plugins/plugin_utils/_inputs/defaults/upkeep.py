@@ -140,8 +140,7 @@ def _defragmentation(situation: Situation) -> Protection:
 def protections(situation: Situation) -> Iterator[Protection]:
     yield from _backups(situation)
     # This run makes the first upload, and reports it itself.
-    procedure = situation.request.procedure
-    uploads = situation.inputs.snapshot_destination and procedure.gives_steps and "restoring" not in procedure.aspects
+    uploads = situation.inputs.snapshot_destination and situation.request.procedure.builds
     if not uploads or any(_ages(situation)):
         yield _off_site(situation)
     yield from _renewal(situation)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state import entered_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._maintenance.visit_plan import standbys
@@ -21,7 +22,7 @@ def _is_due(host: Host, situation: Situation) -> bool:
 
 def _proxies(situation: Situation) -> list[Host]:
     """A proxy has no Node that could be marked, so only the Lease tells that an unfinished run may have left its keepalived stopped."""
-    entered = {step.partition(" enters ")[2] for step in situation.lease["steps"]} if situation.lease else set()
+    entered = entered_hosts(situation.lease)
     ours = [host for host in situation.separate_proxies if host.in_run and host.found and host.found["own_proxies"]]
     return [host for host in ours if _is_due(host, situation) or host.name in entered]
 
