@@ -133,6 +133,10 @@ cluster:
       description: The networks of Services.
       type: list
       elements: str
+    created:
+      description: When the oldest of kubeadm's objects in kube-system was created, in UTC.
+      returned: if the cluster answers
+      type: str
     documents:
       description:
         - The documents that kubeadm keeps in ConfigMaps of kube-system, YAML as it stands there - C(cluster), the ClusterConfiguration, C(kubelet), the

@@ -108,9 +108,10 @@ class Pool(TypedDict):
 
 
 class _OfSomeClusters(TypedDict, total=False):
-    """What only a cluster with an external etcd has."""
+    """What only a cluster with an external etcd has, and the time of the oldest object that was read."""
 
     external_etcd: ExternalEtcd
+    created: str
 
 
 class Cluster(_OfSomeClusters):
@@ -264,7 +265,7 @@ def parse_cluster(nodes: Iterable[Mapping[str, Any]], objects: Iterable[Mapping[
     )
     configuration = documents["cluster"] or ""
     version = scalar(configuration, "kubernetesVersion")
-    return Cluster(
+    cluster = Cluster(
         reachable=True,
         reason=None,
         endpoint=scalar(configuration, "controlPlaneEndpoint"),
@@ -284,6 +285,9 @@ def parse_cluster(nodes: Iterable[Mapping[str, Any]], objects: Iterable[Mapping[
         bootstrap_tokens=bootstrap_tokens(one for one in everything if one["kind"] == "Secret"),
         certificates_uploaded=("Secret", CERTIFICATES_SECRET) in named,
     )
+    if times := list(filter(None, (one["metadata"].get("creationTimestamp") for one in everything))):
+        cluster["created"] = min(times)
+    return cluster
 
 
 def unreachable(reason: str) -> Cluster:

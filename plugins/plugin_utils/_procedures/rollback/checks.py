@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import last_snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import last_snapshot, own_snapshots
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.trial_state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._upgrade.upgrade import COMPONENTS, minor, older
 
@@ -23,11 +23,11 @@ def _releases(situation: Situation) -> list[str]:
 
 
 def _final(situation: Situation, old: str, new: str) -> Problem:
-    facts = {host.host: host.found["upgrade"] for host in situation.with_kubelet if host.found and host.found["upgrade"]}
+    facts = [host.found["upgrade"] for host in situation.with_kubelet if host.found and host.found["upgrade"]]
     # Later snapshots of this minor version were taken before its patch releases.
-    left = {version: before for one in facts.values() for version, before in one["previous"].items() if minor(before) < minor(version) == minor(new)}
+    left = {version: before for one in facts for version, before in one["previous"].items() if minor(before) < minor(version) == minor(new)}
     first, before = max(left.items(), key=lambda pair: release(pair[0]) or (), default=(new, old))
-    taken = [(path, host) for host, one in facts.items() for path in one["snapshots"] if f"/before-{first}-" in path]
+    taken = [(path, host) for path, host in own_snapshots(situation) if f"/before-{first}-" in path]
     snapshot = "{1}:{0}".format(*max(taken)) if taken else "ARCHIVE"
     finish = "run `ansible-playbook quorum.kubeadm.upgrade` to finish the upgrade. Otherwise, " if situation.upgrade_under_way else ""
     which = "" if taken else f", where ARCHIVE is the path of an archive that was taken with {before}"

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterator, Sequence
 from typing import Any, Literal, TypedDict
 
@@ -81,10 +82,21 @@ def is_finish_meant(situation: Situation) -> bool:
     return WORD in situation.request.words or not _versions(situation)
 
 
+def _time(snapshot: str) -> str:
+    return snapshot.rpartition("-")[2]
+
+
+def own_snapshots(situation: Situation) -> list[tuple[str, str]]:
+    """The path and the host of each snapshot that a change of version has taken. Hosts also keep those of a cluster that was reset."""
+    cluster = situation.request.cluster
+    created = re.sub("[-:]", "", cluster.get("created", "")) if cluster else ""
+    kept = [(path, host) for host, found in situation.request.found.items() if found["upgrade"] for path in found["upgrade"].get("snapshots", ())]
+    return [(path, host) for path, host in kept if _time(path) > created]
+
+
 def last_snapshot(situation: Situation) -> str:
-    """The path of the newest snapshot that a change of version has taken. That of a trial outlasts its rollback."""
-    snapshots = [path for found in situation.request.found.values() if found["upgrade"] for path in found["upgrade"].get("snapshots", ())]
-    return max(snapshots, key=lambda path: path.rpartition("-")[2], default="")
+    """The path of the newest one. That of a trial outlasts its rollback."""
+    return max((path for path, _host in own_snapshots(situation)), key=_time, default="")
 
 
 def check_rolled_back(situation: Situation) -> Iterator[Problem]:

@@ -45,6 +45,7 @@ def test_cluster() -> None:
         "lease": None,
         "strict_budgets": [],
         "certificates_uploaded": False,
+        "created": "2026-11-23T15:34:20Z",
     }
     assert [node["name"] for node in cluster["nodes"]] == ["cp1", "cp2"]
     documents = cluster["documents"]
@@ -211,3 +212,9 @@ def test_budgets_that_let_nobody_go() -> None:
 
     found = strict_budgets([budget("web", 2, 2, 1, 1), budget("served", 2, 0, 1, 0), budget("gone", 0, 0, 0, 0)])
     assert found == [{"namespace": "shop", "name": "served", "pods": 2, "healthy": 0, "required": 1}]
+
+
+def test_the_cluster_is_as_old_as_its_oldest_object():
+    times = {"kubeadm-config": "2026-12-01T08:00:00Z", "kube-proxy": "2026-06-01T17:00:00Z"}
+    objects = [{"kind": "ConfigMap", "metadata": {"name": name, "creationTimestamp": time}} for name, time in times.items()]
+    assert parse_cluster([], objects)["created"] == "2026-06-01T17:00:00Z"

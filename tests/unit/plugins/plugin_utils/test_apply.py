@@ -214,6 +214,15 @@ def test_only_upgrade_installs_a_version_whose_trial_was_rolled_back(last, is_re
         route.upgrade_check(as_stage(alone, ""))
 
 
+@pytest.mark.parametrize(("created", "is_refused"), [("2026-06-01T16:59:59Z", True), ("2026-06-01T17:00:01Z", False)])
+def test_a_trial_of_the_cluster_before_a_reset_does_not_count(created, is_refused):
+    there = existing(OLD)
+    there["cluster"] = {**there["cluster"], "created": created}
+    there["found"]["cp2"]["upgrade"]["snapshots"] = [f"/before-trial-{NEW}-20260601T170000Z.db"]
+    with pytest.raises(RefusedPlan, match="was taken back") if is_refused else nullcontext():
+        route.upgrade_check(as_stage(request(procedure="upgrade", **there), ""))
+
+
 def test_a_version_on_the_way_whose_trial_was_rolled_back_is_refused_too():
     there, inputs = existing(OLD), {"cluster_kubernetes_version": "1.38.0", "cluster_upgrade_path": [NEW, "1.38.0"]}
     there["found"]["cp2"]["upgrade"]["snapshots"] = [f"/before-trial-{NEW}-20260601T170000Z.db"]

@@ -140,6 +140,13 @@ def test_a_second_rollback_does_not_speak_of_the_upgrade_before_the_trial():
     assert plan("rollback", OLD, state)["todo"] == []
 
 
+def test_a_snapshot_of_the_cluster_before_a_reset_is_not_offered():
+    state = cluster(NEW, previous={NEW: OLD})
+    state["cluster"] = {**state["cluster"], "created": "2026-12-01T08:00:00Z"}
+    with pytest.raises(RefusedPlan, match="restore=ARCHIVE"):
+        plan("rollback", OLD, state)
+
+
 def test_a_restore_says_that_it_ends_the_trial_and_does_not_advise_its_finish():
     state = cluster(tried=CONTROL_PLANES)
     given = {"snapshot": {**ARCHIVE, "cluster": state["cluster"]}, "cluster": state["cluster"], "words": {"restore_over": "kubernetes"}}
