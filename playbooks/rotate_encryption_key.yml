@@ -97,6 +97,7 @@
       vars:
         step: takes the old key away
         layout: "{{ plan.encryption.described }}"
+        is_rewritten: true
       when: goes_on
 
 - name: Erase the old values from one etcd member at a time

@@ -14,13 +14,6 @@
       when: not query('quorum.kubeadm._lost_connections') and not ansible_check_mode
       register: __visit_stored
 
-    - name: Note the moment from which etcd gets no old value
-      quorum.kubeadm._etcd_old_values:
-        state: noted
-      delegate_to: "{{ plan.encryption.members | first | default(inventory_hostname) }}"
-      when: not query('quorum.kubeadm._lost_connections') and plan.encryption.members | length > 0
-      register: __visit_noted
-
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: ../maintenance/none_lost.yml
   rescue:

@@ -22,6 +22,14 @@
         - name: Write the encryption configuration
           ansible.builtin.include_tasks: ../nodes/encryption.yml
 
+        # Its wait for watches passes while the API servers load the file.
+        - name: Note the moment from which etcd gets no old value
+          quorum.kubeadm._etcd_old_values:
+            state: noted
+          delegate_to: "{{ plan.encryption.members | first | default(inventory_hostname) }}"
+          when: is_rewritten | default(false) and inventory_hostname == plan.primary and plan.encryption.members | length > 0
+          register: __visit_noted
+
         - name: Wait until the API server has loaded the encryption configuration
           quorum.kubeadm._encryption_rollout:
             encryption_in_force:
