@@ -14,6 +14,9 @@ security_fixes:
     renew_certificates, rotate_ca, upgrade, restore, repair - a user's copy of ``admin.conf`` that expired before ``admin.conf`` itself is no longer renewed.
 bugfixes:
   - >-
+    kubeadm_join - the kubelet of a worker that was installed from a bundle no longer logs "Unable to read config path" every second. On a worker that has
+    joined already, create the directory ``/etc/kubernetes/manifests``.
+  - >-
     remove_node - a cloned machine is only reset. The node or etcd member whose name it has in its files is no longer drained or removed, and the other
     playbooks name this command.
   - remove_node - a host whose ``ansible_host`` leads to another machine than that of the node is refused.

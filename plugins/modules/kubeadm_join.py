@@ -170,7 +170,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.first_contact import without_back_off
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import (
+    ADMIN_KUBECONFIG,
+    MANIFESTS,
+    MEMBER_STATES,
+    State,
+    read_api_server,
+    read_authority,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 
 ROOT = Path("/")
@@ -258,6 +265,8 @@ def join(
                 write_public(params["credentials"].get("ca_files") or {}, document, root)
             with without_back_off(runner, root) if params["control_plane"] else nullcontext():
                 result = kubeadm(runner, ["join"], [document])
+            # kubeadm creates it only on control planes. Without it, the kubelet logs an error every second.
+            (root / MANIFESTS).mkdir(mode=0o700, exist_ok=True)
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
     patience = 0 if check_mode else start_limit(params["ready_timeout"], root)

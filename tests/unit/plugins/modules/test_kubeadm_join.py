@@ -107,6 +107,12 @@ def test_a_clean_machine_joins_once(kubeadm: Kubeadm, control_plane: bool) -> No
     assert not (kubeadm.node("clean") / "etc/kubernetes/pki/quorum.kubeadm.unfinished").exists()
 
 
+def test_a_worker_gets_the_directory_that_its_kubelet_watches(kubeadm, node):
+    root = node("clean")
+    join(kubeadm)
+    assert (root / "etc/kubernetes/manifests").is_dir()
+
+
 def test_a_worker_is_never_made_a_control_plane(kubeadm: Kubeadm) -> None:
     with pytest.raises(kubeadm_join.Refused, match="leave it out for a worker"):
         join(kubeadm, configuration={"controlPlane": {}})
