@@ -47,7 +47,7 @@ options:
 """
 
 EXAMPLES = r"""
-# See playbooks/tasks/rotate_ca/end.yml.
+# See playbooks/tasks/rotate_ca/end_stage.yml.
 """
 
 import contextlib

@@ -58,6 +58,14 @@ def test_every_included_file_exists_and_every_task_file_is_included() -> None:
     assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == {ROOT / "playbooks/tasks/site/compared.yml"}, "_host_differences reads that one"
 
 
+def test_no_task_file_includes_a_neighbour_that_has_the_name_of_a_playbook():
+    """Ansible may look beside the playbook first, and then loads the plays as tasks."""
+    parts = [path for path in FILES if path.is_relative_to(ROOT / "playbooks/tasks")]
+    neighbours = {target for path in parts for task in tasks(read(path)) for target in included(path, task) if target.parent == path.parent}
+    assert neighbours
+    assert [path for path in neighbours if (ROOT / "playbooks" / path.name).exists()] == []
+
+
 def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
     """Ansible makes the message in any case, and fails where it is about the first of an empty list."""
     files = [read(path) or [] for path in WIRING if path.suffix == ".yml"]

@@ -17,7 +17,7 @@
 
 - name: Apply a remedy, or verify the cluster
   ansible.builtin.include_tasks:
-    file: "{{ (__round.next == 'apply') | ternary('apply.yml', 'finish.yml') }}"
+    file: "{{ (__round.next == 'apply') | ternary('remedy.yml', 'finish.yml') }}"
   when: __round.next != 'wait'
 
 - name: Gather facts and plan again

@@ -31,4 +31,4 @@
         rotation_sides: [new]
 
     - name: End the rotation
-      ansible.builtin.import_tasks: end.yml
+      ansible.builtin.import_tasks: end_stage.yml

@@ -64,4 +64,4 @@
   run_once: true
 
 - name: End the rotation
-  ansible.builtin.import_tasks: end.yml
+  ansible.builtin.import_tasks: end_stage.yml

@@ -75,7 +75,7 @@ def choices() -> dict[str, list[Any]]:
         "inventory_hostname": ["cp1", "etcd1"],
         "ansible_play_batch": [["w1"], ["w1", "w2"]],
         "__wave_tasks": ["visit.yml", "wave.yml"],
-        "__round": [{"next": action, "step": {"tasks": name}} for action in ("apply", "verify") for name in ["apply.yml", *remedies]],
+        "__round": [{"next": action, "step": {"tasks": name}} for action in ("apply", "verify") for name in ["remedy.yml", *remedies]],
         "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
         "part": passed("part", "all_hosts.yml"),
