@@ -157,15 +157,26 @@ def assert_hand_edits_hold():
 
 @pytest.mark.needs(nodes=NODES, reusable=True)
 def test_from_vip_to_node_local_and_back(cluster):
-    before = api_servers()
-    for inputs, holding in ((NODE_LOCAL, 0), ({}, 1)):
+    def change(inputs, holding):
+        before = api_servers()
         cluster.inventory.describe(inputs)
         checks.assert_no_request_lost(cluster.run("change_endpoint"))
         assert_moved(cluster, f"{NAME}:16443", NODES)
         assert len(holders(NODES)) == holding
-        checks.assert_converged(cluster, NODES)
+        assert api_servers() == before
+
+    change(NODE_LOCAL, holding=0)
+    # The pods of a new cluster use the virtual IP. Without it they have a fixed list of API servers until this run, as change_endpoint has warned.
+    cluster.run("reconfigure")
+    checks.assert_converged(cluster, NODES)
+
+    change({}, holding=1)
+    checks.assert_converged(cluster, NODES)
     assert not W1.running("haproxy")
-    assert api_servers() == before
+
+    # An existing cluster must opt in, and the next test expects what a new one has.
+    cluster.run("reconfigure", cluster_pods_use_endpoint=True)
+    assert client.kubectl("get", "endpointslice/kubernetes", "--output=jsonpath={.endpoints[*].addresses[*]}") == by_hand.VIP
 
 
 @pytest.mark.needs(nodes=NODES)
