@@ -105,8 +105,10 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     assert wording.configure_task("haproxy") in changed
     # 0.1.0 had no health reporter and no crictl, and left its daemons to needrestart.
     added = {*wording.health_reporter_tasks(), wording.crictl_task(), wording.package_manager_task(), wording.images_task(), wording.dns_spread_task()}
-    # Nor had it the timers that are on by default.
-    added |= {task for task in changed if task.startswith(("quorum.kubeadm.etcd_snapshots : ", "quorum.kubeadm.renewal_timer : "))}
+    # Nor had it the timers and the shutdown service that are on by default, and so no snapshot.
+    roles = tuple(f"quorum.kubeadm.{role} : " for role in ("etcd_snapshots", "renewal_timer", "orderly_shutdown"))
+    added |= {task for task in changed if task.startswith(roles)}
+    added.add(wording.name_of(lambda task: task.get("register") == "__site_snapshot"))
     assert set(changed) - added - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
 
 
