@@ -122,7 +122,7 @@ def upload(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl:
     parts = [part for part in PHASES if part in params["parts"]]
     if check_mode:
         stale = has_stale_pods(kubectl)
-        return Outcome(changed=bool(parts) or stale, restarted=stale, diff=[{"prepared": f"{part} is written\n"} for part in parts])
+        return Outcome(changed=bool(parts) or stale, restarted=stale, diff=[{"prepared": f"{part} would be written\n"} for part in parts])
     resumed = addon_edits.put_back(kubectl, ROOT)
     before = kept(kubectl) if parts else {}
     old = kubectl.objects(*IN_KUBE_SYSTEM, "get", "configmaps/kube-proxy", "daemonsets/kube-proxy", "--ignore-not-found") if KUBE_PROXY in parts else []

@@ -201,7 +201,7 @@ def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration(monkey
 def test_check_mode_writes_nothing() -> None:
     cluster = Cluster(configmap=configmap("kube-proxy", "mode: nftables\n"), pods=pods("2026-11-28T15:59:59Z"))
     outcome = kubeadm_upload.upload({**PARAMETERS, "parts": ["kube-proxy"]}, True, cluster.run, cluster.kubectl())
-    assert outcome == {"changed": True, "restarted": True, "diff": [{"prepared": "kube-proxy is written\n"}]}
+    assert outcome == {"changed": True, "restarted": True, "diff": [{"prepared": "kube-proxy would be written\n"}]}
     assert all(words.startswith("get ") for words in cluster.asked)
 
 
