@@ -56,6 +56,7 @@ ROLLBACK: Procedure = Procedure(
     # No worker has a part in a trial, so none needs to be Ready. Each visit checks the other control planes.
     aspects=WALKS - {"walking"},
     walks=True,
+    stops_proxy=False,
     # Only for another containerd, with a patch release.
     drains=True,
     needs_drain=lambda _situation: False,

@@ -28,6 +28,7 @@ UPGRADE: Procedure = Procedure(
     playbook="quorum.kubeadm.upgrade",
     aspects=WALKS | {"machines", "requests"},
     walks=True,
+    stops_proxy=False,
     drains=True,
     words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS, trial.WORD, plan.SKIP_REHEARSAL),
     switches=(trial.WORD, plan.SKIP_REHEARSAL),

@@ -134,6 +134,20 @@ def test_a_trial_that_was_killed_before_its_first_node_is_not_finished_by_accide
     assert plan("rollback", OLD, state, lease_verdict="dead")["lease"]["left"]
 
 
+@pytest.mark.parametrize(
+    ("procedure", "version", "state", "words"),
+    [
+        ("upgrade", NEW, cluster(), {}),
+        ("upgrade", NEW, cluster(), TRIAL),
+        ("rollback", OLD, cluster(tried=CONTROL_PLANES), {}),
+        ("rollback", EARLIER, cluster(previous={OLD: EARLIER}), {}),
+    ],
+)
+def test_the_virtual_ip_stays_during_a_change_of_version(procedure, version, state, words):
+    visit = plan(procedure, version, state, words=words)["visits"]["cp1"]
+    assert (visit["address"], visit["proxies"]) == ("", list(CONTROL_PLANES))
+
+
 def test_a_second_rollback_does_not_speak_of_the_upgrade_before_the_trial():
     state = cluster(previous={OLD: "1.35.8"})
     state["found"]["cp2"]["upgrade"]["snapshots"] = ["/before-1.36.5-20260601T170000Z.db", "/before-trial-1.37.2-20261128T170000Z.db"]
