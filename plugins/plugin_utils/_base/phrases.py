@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 RUN_APPLY = "run `ansible-playbook quorum.kubeadm.apply`"
 RUN_REPAIR = "run `ansible-playbook quorum.kubeadm.repair`"
@@ -25,10 +25,10 @@ def abridged(names: Sequence[str], shown: int) -> str:
     return ", ".join(names[:shown]) + (f" and {len(names) - shown} more" if len(names) > shown else "")
 
 
-def duration(seconds: float) -> str:
+def duration(seconds: float, whole: Callable[[float], int] = round) -> str:
     """`1 second`, `90 seconds`, `43 minutes`, `5 hours`, `3 days`."""
     unit, size = next((pair for pair in (("day", 86400), ("hour", 3600), ("minute", 60)) if seconds >= 2 * pair[1]), ("second", 1))
-    count = max(round(seconds / size), 0)
+    count = max(whole(seconds / size), 0)
     return f"{count} {unit}{'' if count == 1 else 's'}"
 
 

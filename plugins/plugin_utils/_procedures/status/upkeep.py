@@ -83,7 +83,7 @@ def certificates(evidence: Evidence, _facts: Facts) -> Row:
         return Row("Certificates", ["unknown: none could be read"], "unknown")
     host, first = min(every, key=lambda pair: time_left(pair[1], now))
     left = time_left(first, now).total_seconds()
-    when = f"expires first, in {duration(left)}" if left > 0 else f"expired {duration(-left)} ago" if first["not_after"] else "cannot be read"
+    when = f"expires first, in {duration(left, whole=int)}" if left > 0 else f"expired {duration(-left)} ago" if first["not_after"] else "cannot be read"
     row = Row("Certificates", [f"{first['name']} on {host} {when}"], figures={"next_expiry": first["not_after"]})
     if due := [one for _host, one in every if is_due(one, now)]:
         # The playbooks that the check advises, without its list of all certificates.

@@ -40,7 +40,7 @@ def test_a_healthy_cluster() -> None:
     verdict, text = status(healthy())
     assert verdict == "fine" and text.endswith("Next: nothing to do.")
     assert "3 of 3 members up; leader cp2; tolerates 1 failure; 3 MiB" in text and "virtual IP 198.18.64.10 on cp1" in text
-    assert "20 minutes ago on cp" in text and "off the control planes: 3 hours ago" in text and "in 300 days" in text
+    assert "20 minutes ago on cp" in text and "off the control planes: 3 hours ago" in text and "in 299 days" in text
 
 
 def test_with_a_worker_and_a_control_plane_off_no_reboot_is_advised() -> None:
@@ -116,6 +116,12 @@ def test_an_expired_certificate() -> None:
     world["found"]["w3"]["certificates"][0]["not_after"] = ago(days=2)
     verdict, text = status(world)
     assert verdict == "attention" and "kubelet-client on w3 expired 2 days ago" in text and "renew_certificates" in text
+
+
+def test_a_certificate_has_whole_days_left_as_in_verify():
+    world = healthy()
+    world["found"]["w3"]["certificates"][0]["not_after"] = ago(days=-20, hours=-23)
+    assert "kubelet-client on w3 expires first, in 20 days" in " ".join(status(world)[1].split())
 
 
 def test_an_alarm_is_no_loss_of_members() -> None:
