@@ -202,7 +202,9 @@ class Progress:
         # Each visit to a node has the same changes, and after a failure they would stand before the error.
         if self._check_mode or (len(phase.changes) <= LISTED_CHANGES and not phase.is_batch and not phase.failed):
             for task, changed in phase.changes.items():
-                yield Text(f"{MARGIN}  {task}" if set(changed) == hosts else f"{MARGIN}  {host_list(changed, 30)}: {task}", "faint")
+                who = "" if set(changed) == hosts else host_list(changed, 30)
+                label = f"{who} would run".lstrip() if self._check_mode else who
+                yield Text(f"{MARGIN}  {label}: {task}" if label else f"{MARGIN}  {task}", "faint")
 
     def _texts_of(self, note: Note) -> Iterator[Text]:
         """What is new in a note."""

@@ -95,7 +95,7 @@ def test_many_changes_are_listed_only_in_check_mode(check_mode, listed, ending):
     for number in range(5):
         terminal.ended(Outcome("w1", Task(f"Write {number}"), changed=True), 1)
     terminal.finish(2, failed=False)
-    assert sum("Write" in line for line in terminal.lines) == listed
+    assert [line.strip() for line in terminal.lines if "Write" in line] == [f"would run: Write {number}" for number in range(listed)]
     assert terminal.lines[-1].endswith(ending)
 
 
