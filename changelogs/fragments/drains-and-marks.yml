@@ -13,6 +13,7 @@ minor_changes:
   - "``verify`` and the metrics watch the expiry of the issuers of your own CAs, and of the certificates that the API server's flags name, such as the client
     certificate for an external etcd."
 bugfixes:
+  - A procedure that took over from a killed run of another one could return a node to service with keepalived stopped, or its API server drained in HAProxy.
   - A drain could evict a pod without a controller that was scheduled just before the cordon.
   - "``remove_node`` takes the pods of DaemonSets out of their Services before it resets the machine."
   - The report no longer says that no write was lost if writes were not read back.

@@ -5,8 +5,6 @@ minor_changes:
   - site and restore - a control plane joins sooner, because its kubelet is restarted once its API server is ready.
   - reconfigure, upgrade and the other rolling procedures - a visit leaves out the tasks that have nothing to do on the node.
   - upgrade - all workers get the new kubeadm and images at the same time, and the DNS pods of a quarter of the nodes are replaced at a time.
-  - >-
-    upgrade and rollback - the virtual IP stays where it is, because each move could cost a request in flight. If you interrupted one of them with an earlier
-    release, run ``apply`` after you have completed it, to start keepalived again.
+  - upgrade and rollback - the virtual IP stays where it is, because each move could cost a request in flight.
   - verify - the other checks run while the namespace of the pod test is deleted.
   - pod_probe - the options ``wait`` and ``terminating`` let a playbook do other work while the namespace is deleted.

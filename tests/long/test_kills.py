@@ -19,12 +19,16 @@ def applications(cluster):
     repair.furnish()
 
 
-def kill_and_repeat(cluster, moment, *words, nodes=NODES, **variables):
+def kill(cluster, moment, *words, nodes=NODES, **variables):
     """`moment` is the name of a task, or a probe."""
     run = cluster.start(*words, **variables)
     run.wait_for("the moment to kill it", moment if callable(moment) else lambda: moment in run.output)
     kill_everything(run, nodes)
     assert run.lines("^PLAY RECAP") == []
+
+
+def kill_and_repeat(cluster, moment, *words, nodes=NODES, **variables):
+    kill(cluster, moment, *words, nodes=nodes, **variables)
     return cluster.run(*words, **variables)
 
 
@@ -32,7 +36,11 @@ def kill_and_repeat(cluster, moment, *words, nodes=NODES, **variables):
 def test_etcd_defragment(cluster):
     client.waste_space(CP2)
     before = client.database_size(CP2)
-    kill_and_repeat(cluster, wording.return_task(), "etcd_defragment", "--limit=cp2", etcd_defragment_above=2)
+    kill(cluster, wording.return_task(), "etcd_defragment", "--limit=cp2", etcd_defragment_above=2)
+    # As a killed `reboot` leaves it.
+    CP2.run("systemctl", "stop", "keepalived.service")
+    cluster.run("etcd_defragment", "--limit=cp2", etcd_defragment_above=2)
+    assert CP2.status("systemctl", "is-active", "keepalived.service") == 0
     assert client.database_size(CP2) < before - (2 << 20)
     steps.assert_works(NODES)
 
@@ -69,7 +77,11 @@ def test_rotate_ca(cluster):
 def test_drill(cluster):
     # test_defaults.py has the real limits.
     lenient = {"cluster_failover_budget": 60, "drill_write_budget": 60, "drill_rate": 5, "drill_repeats": 1, "drill_output": cluster.logs / "drill"}
-    kill_and_repeat(cluster, wording.fault_task(), "drill", drill_confirm="yes", drill_faults=["haproxy_killed"], **lenient)
+
+    def has_a_fault():
+        return any(node.status("systemctl", "is-active", "quorum-drill-fault.scope") == 0 for node in (CP1, CP2, CP3))
+
+    kill_and_repeat(cluster, has_a_fault, "drill", drill_confirm="yes", drill_faults=["haproxy_killed"], drill_hold=10, **lenient)
     checks.assert_healthy(cluster, NODES)
 
 

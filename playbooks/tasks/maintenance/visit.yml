@@ -60,6 +60,8 @@
             tasks_from: enter
             # As for all roles that are given what the plan has checked.
             rolespec_validate: false
+          vars:
+            node_maintenance_address: "{{ '' if visit.keeps_address is defined else visit.address }}"
           when: visit.enters
 
         - name: Record the start of the work

@@ -29,9 +29,11 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
     others = [other for other in walk if other != host.host and other in situation.hosts and situation.hosts[other] not in situation.suspended]
     ready = [other for other in others for found in [situation.hosts[other].found] if found and found["api_ready"]]
     mover = situation.endpoint_type.floating and host.host in situation.endpoint_type.proxies(situation.inventory)
+    # The run that has left it out of service may have been of another procedure, which stopped keepalived or drained the API server.
+    procedure, was_left = situation.request.procedure, host.host in situation.left_in_maintenance
     # Nobody takes what the only one gives away, and kubeadm itself asks the endpoint.
-    hands_over = mover and situation.request.procedure.stops_proxy and any(proxy.host != host.host for proxy in situation.proxies)
-    turned_away = host.control_plane and others and situation.request.procedure.stops_api_server(situation, host)
+    hands_over = mover and (was_left or procedure.stops_proxy) and any(proxy.host != host.host for proxy in situation.proxies)
+    turned_away = host.control_plane and others and (was_left or procedure.stops_api_server(situation, host))
     visit = PlannedVisit(
         name=host.name,
         control_plane=host.control_plane,
@@ -45,11 +47,13 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
     )
     if host in situation.separate_proxies:
         visit.update({"enters": False, "returns": False, "standbys": standbys(host, situation)})
+    if hands_over and not procedure.stops_proxy:
+        visit["keeps_address"] = True
     if situation.request.keeps_pods(host.host):
         visit["keeps_pods"] = True
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
-    if (turned_away or host.host in situation.left_in_maintenance) and (sockets := foreign_proxies.sockets(host, situation)):
+    if (turned_away or was_left) and (sockets := foreign_proxies.sockets(host, situation)):
         visit.update({"proxies": list(sockets), "sockets": sockets, "backend": foreign_proxies.backend(host)})
     if turned_away and ready and asks_reporters(situation) and runs_reporter(host):
         visit["balancer"] = balancer_watch(host, situation.hosts[ready[0]], situation)

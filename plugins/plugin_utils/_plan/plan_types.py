@@ -166,6 +166,8 @@ class PlannedVisit(TypedDict):
     later: list[str]
     enters: bool
     returns: bool
+    keeps_address: NotRequired[bool]
+    """It does not hand over `address`. Its keepalived is only started afterwards, in case an earlier run has stopped it."""
     keeps_pods: NotRequired[bool]
     """It is not drained, although other nodes are."""
     standbys: NotRequired[list[str]]

@@ -75,8 +75,3 @@ def leadership_task():
 def return_task():
     """The work on the node is done, and it is still out of service."""
     return name_of(lambda task: "quorum.kubeadm.proxy_server" in task, "roles/node_maintenance/tasks/leave.yml")
-
-
-def fault_task():
-    """The drill has injected its fault."""
-    return name_of(lambda task: {"early", "quiet"} <= set(task.get("quorum.kubeadm._drill_host", {}).get("drill_fault", {})), "roles/drill/tasks/round.yml")

@@ -235,7 +235,7 @@ def test_the_collection_has_the_phrase(phrase):
     assert any(phrase in file.read_text() for file in [*ROOT.glob("plugins/plugin_utils/**/*.py"), *ROOT.glob("lab/auditing/*.py")])
 
 
-@pytest.mark.parametrize("name", [wording.leadership_task, wording.return_task, wording.fault_task])
+@pytest.mark.parametrize("name", [wording.leadership_task, wording.return_task])
 def test_the_roles_have_the_task_at_which_a_run_is_killed(name):
     assert "{{" not in name()
 

@@ -27,9 +27,8 @@ def todo(situation: Situation) -> list[str]:
 
 
 def stops_api_server(situation: Situation, host: Host) -> bool:
-    """An interrupted run may have left it drained in HAProxy."""
     change = change_of(situation)
-    return change is not None and bool(change.flags(host) or host.host in situation.left_in_maintenance)
+    return change is not None and bool(change.flags(host))
 
 
 def _stopped(host: Host, daemons: Iterable[Running]) -> list[dict[str, str]]:
