@@ -121,9 +121,9 @@ def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_pat
     assert of_packages == ["apt_source", "_apt_packages", "_apt_packages", "_apt_packages:latest", "apt_source", "_apt_packages"], done.output
 
 
-def test_an_upgrade_prepares_all_workers_together_and_the_control_planes_in_turn():
+def test_an_upgrade_prepares_a_quarter_of_the_workers_at_a_time_and_the_control_planes_in_turn():
     serial = {play["name"]: play.get("serial") for play in read(ROOT / "playbooks/tasks/upgrade/one_version.yml")}
-    assert (serial["Prepare the control planes"], serial["Prepare the workers"]) == (1, None)
+    assert (serial["Prepare the control planes"], serial["Prepare the workers"]) == (1, "25%")
 
 
 @pytest.mark.slow

@@ -30,6 +30,8 @@
 - name: Prepare the workers
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
+  # Unpacking takes CPU time from applications, and from the control planes where machines share a host. All at once, requests time out.
+  serial: 25%
   ignore_unreachable: true
   vars: *prepared
   tasks: *preparation
