@@ -4,9 +4,9 @@
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: undelete
-    # Workers have no part in it. The lookup says what an inventory lacks.
+    # Workers have no part in it. The lookup checks the inventory and the command line, and completes Ansible's settings.
     everybody: &without_workers >-
-      {{ groups.control_planes + groups.etcd | default([]) if groups.control_planes | default([]) else lookup('quorum.kubeadm._cluster_hosts') }}
+      {{ groups.control_planes + groups.etcd | default([]) if lookup('quorum.kubeadm._cluster_hosts') and groups.control_planes | default([]) else [] }}
 
 - name: Undelete
   hosts: *without_workers

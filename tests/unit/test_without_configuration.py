@@ -61,6 +61,7 @@ def run(directory: Path, inventory: str, configuration: str, environment: dict[s
         pytest.param(USER + "\nansible_ssh_common_args=-F {{ inventory_dir }}/own", "", {}, [SITE], ["sudo", "/own "], [], id="a host keeps its variables"),
         pytest.param("", "", {}, [SITE, "-u", "deploy"], ["sudo"], [], id="the user on the command line"),
         pytest.param("", "", {}, ["quorum.kubeadm.adopt", "-e", "adopt_to=new"], ["piped", ALIVE], [" -C "], id="adopt"),
+        pytest.param(USER, "", {}, ["quorum.kubeadm.undelete", "-e", "undelete=shop"], ["piped", "sudo", ALIVE], [" -C "], id="undelete"),
         pytest.param("", "", {}, [SITE], ["piped"], ["sudo"], id="the login may be root"),
         pytest.param(f"{USER}\nansible_become=false\nansible_ssh_args=-4", "", {}, [SITE], ["piped", " -4 "], ["sudo", "ControlPersist"], id="inventory"),
         pytest.param(USER, "[connection]\npipelining=false\n[ssh_connection]\nssh_args=-4", {}, [SITE], ["files", " -4 "], ["ControlPersist"], id="cfg"),
@@ -73,4 +74,4 @@ def test_what_ssh_is_told(
 ) -> None:
     call, output = run(tmp_path, inventory, configuration, environment, *arguments)
     assert [word for word in (*has, *lacks) if word in call] == has, call
-    assert "Could not match supplied host pattern" not in output
+    assert "Could not match supplied host pattern" not in output and "cannot continue" not in output

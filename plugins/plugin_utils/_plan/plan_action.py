@@ -168,8 +168,8 @@ class ActionModule(ControllerAction):
         return read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
 
     def _has_begun(self, task_vars: dict[str, Any]) -> bool:
-        """Only a playbook that plans again, after a part of its work, passes `everybody`."""
-        return bool("everybody" in task_vars or task_vars.get("__round", {}).get("history", {}).get("applied"))
+        """A playbook that plans again, after a part of its work, passes `everybody`."""
+        return bool(("everybody" in task_vars and "planned" in task_vars) or task_vars.get("__round", {}).get("history", {}).get("applied"))
 
     def _etcd_hosts(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
         """The group etcd, if the topology uses it; the plan says what is wrong with that input."""

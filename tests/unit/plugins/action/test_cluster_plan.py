@@ -158,7 +158,7 @@ def test_refused(site: Site) -> None:
 
 
 def test_a_refusal_of_a_later_plan_does_not_say_that_nothing_was_changed(site: Site) -> None:
-    site.plan(inventory(everybody=["cp1"]), "-e", "cluster_proxy_maxconn=many")
+    site.plan(inventory(everybody=["cp1"], planned={}), "-e", "cluster_proxy_maxconn=many")
     assert "quorum.kubeadm.site cannot continue." in site.output and "nothing on any host" not in site.output
 
 
