@@ -96,6 +96,16 @@
 - name: Build, correct and join
   ansible.builtin.import_playbook: tasks/apply/site.yml
 
+# A check run that ends with the plan runs none of its steps, and would report that nothing changes.
+- name: Check the plan
+  hosts: "{{ hostvars.localhost.__apply.affected | default([]) }}"
+  gather_facts: false
+  tasks:
+    - name: Carry out the plan
+      ansible.builtin.set_fact:
+        __apply_is_affected: true
+      changed_when: true
+
 - name: Finish
   hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts(always=true) }}"
   gather_facts: false

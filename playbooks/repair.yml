@@ -6,7 +6,7 @@
     procedure: repair
     __hosts_read_only: true
 
-- name: Repair the cluster
+- name: Diagnose and repair
   hosts: "{{ hostvars | default({}) | quorum.kubeadm._with_etcd_hosts }}"
   gather_facts: false
   # The facts of a host that has dropped out would be stale in the next round.

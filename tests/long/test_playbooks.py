@@ -201,7 +201,7 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
 @needs(RECONFIGURED, SMALL)
 def test_apply_changes_a_label_and_then_nothing(cluster):
     cluster.inventory.update(cluster_node_labels={"example.org/rack": "a"})
-    cluster.run("apply", "--check").says("^ +cluster_node_labels ")
+    cluster.run("apply", "--check").says("^ +cluster_node_labels ", r"^w1 +: ok=\d+ +changed=1 ")
     assert "example.org/rack" not in client.nodes()["w1"]["metadata"]["labels"]
     cluster.run("apply")
     assert client.nodes()["w1"]["metadata"]["labels"]["example.org/rack"] == "a"

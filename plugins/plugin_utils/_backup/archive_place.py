@@ -27,6 +27,6 @@ def why_no_backup(situation: Situation) -> tuple[str, str] | None:
         return f"Ansible runs on {own}, so it stays there", f"run {snapshot_command(situation)} on another machine, or set cluster_snapshot_destination"
     in_container = any(path.exists() for path in CONTAINER_FILES) or any(name in os.environ for name in CONTAINER_VARIABLES)
     if in_container and not situation.request.is_set("cluster_snapshot_directory"):
-        advice = f"set cluster_snapshot_directory to a directory that outlasts Ansible's container, and run {snapshot_command(situation)}"
+        advice = f"set cluster_snapshot_directory to a directory that lasts, since this controller is a container, and run {snapshot_command(situation)}"
         return "Ansible runs in a container, with which it may disappear", advice
     return None

@@ -28,7 +28,7 @@ class Retention(NamedTuple):
     def doubts(self) -> Iterator[str]:
         if not self.confirmed:
             why = "it opens none of the earlier archives" if self.closed else "no earlier archive has it"
-            yield f"the password is not confirmed, since {why}. If it was mistyped, nobody can open this archive. To confirm it, run the playbook again"
+            yield f"the password is not confirmed, since {why}. If you typed it at a prompt, run the playbook again: a typo would lock the archive"
         if self.lacking:
             yield f"restore cannot use this archive, since the control plane has no {', '.join(self.lacking)}"
 

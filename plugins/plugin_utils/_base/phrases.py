@@ -50,6 +50,11 @@ def remove_command(names: Iterable[str]) -> str:
     return f"ansible-playbook quorum.kubeadm.remove_node -e remove={','.join(names)}"
 
 
+def if_lost(names: Iterable[str]) -> list[str]:
+    """The two ways on without a machine."""
+    return [f"if a machine is permanently lost, give a new machine its name and {RUN_APPLY}", f"to go on without a lost machine, run `{remove_command(names)}`"]
+
+
 def as_option(name: str, value: object) -> str:
     """A variable as a person types it on the command line. It is a switch, a number, or some names."""
     text = " ".join(map(str, value)) if isinstance(value, (list, tuple)) else ("yes" if value else "no") if isinstance(value, bool) else str(value)

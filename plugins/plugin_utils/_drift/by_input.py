@@ -79,7 +79,7 @@ def rows(differences: Sequence[Difference], inputs: Mapping[str, Any], in_full: 
     return aligned(([name], _said(own)) for name, own in grouped.items())
 
 
-def shortened(drift: Drift, inputs: Mapping[str, Any], in_full: bool) -> list[str]:
+def shortened(drift: Drift, inputs: Mapping[str, Any], in_full: bool, running: str = "") -> list[str]:
     """The rows of a comparison; by input if they are many."""
-    every = drift.rows
-    return every if in_full or len(every) <= FEW else drift.said(lambda differences: rows(differences, inputs, in_full=False))
+    every = drift.said(each_difference, running)
+    return every if in_full or len(every) <= FEW else drift.said(lambda differences: rows(differences, inputs, in_full=False), running)

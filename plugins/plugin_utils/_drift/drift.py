@@ -102,12 +102,13 @@ class Drift(NamedTuple):
     """Why hosts that belong to the cluster could not be compared, by host."""
     addon_edits: addon_settings.Report = {}
 
-    def said(self, rows: Callable[[Sequence[Difference]], list[str]]) -> list[str]:
-        """The differences as they are printed, below the command that applies them."""
+    def said(self, rows: Callable[[Sequence[Difference]], list[str]], running: str = "") -> list[str]:
+        """The differences as they are printed, below the command that applies them, unless that procedure is `running`."""
         told = []
         for procedure in PROCEDURES:
             if found := [one for one in self.differences if one.procedure == procedure]:
-                told += [f"`ansible-playbook quorum.kubeadm.{procedure}` applies these changes:", *rows(found)]
+                who = "This run" if procedure == running else f"`ansible-playbook quorum.kubeadm.{procedure}`"
+                told += [f"{who} applies these changes:", *rows(found)]
         return told + [f"{host} could not be compared: {why}" for host, why in self.not_compared.items()]
 
     @property

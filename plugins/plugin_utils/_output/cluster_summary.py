@@ -9,9 +9,10 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, aligned, verb
 
 PLAYBOOK = "quorum.kubeadm.verify"
+SHOWN = 8
 
 
 def protection_lines(plan: Mapping[str, Any], in_full: bool) -> list[str]:
@@ -21,11 +22,13 @@ def protection_lines(plan: Mapping[str, Any], in_full: bool) -> list[str]:
     return [*(["It is protected by:", *rows[True]] if in_full and rows[True] else []), *([heading, *rows[False]] if rows[False] else [])]
 
 
-def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = ()) -> list[str]:
+def summary(
+    plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = (), joined: Sequence[str] = ()
+) -> list[str]:
     """The lines for a run that has come to its end, so that what was planned is done; one alone where no host had anything to do.
 
     plan: what `_plan:make` returned. verify: the command that verifies the cluster. is_as_described: whether no other procedure has anything to apply.
-    corrected: the rows that say what the run has corrected.
+    corrected: the rows that say what the run has corrected. joined: the hosts that an earlier step of `apply` has joined.
     """
     inputs = plan["inputs"]
     cluster = f"cluster {inputs['name']} (Kubernetes {inputs['kubernetes_version']})"
@@ -37,7 +40,9 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     members = [member["host"] for member in plan.get("etcd", {}).get("joining", [])]
     if not plan["initialise"] and not plan["joining"] and not plan["registering"] and not members:
         matches = f"{'now ' if corrected else ''}matches the inventory"
-        return [f"Done: the {cluster} {matches}; no host had to join." if is_as_described else f"Done: no host had to join the {cluster}.", *corrections]
+        who = f"{abridged(joined, SHOWN)} {verb(joined, 'has', 'have')} joined" if joined else "no host had to join"
+        grown = f", and {who} it" if joined else ""
+        return [f"Done: the {cluster} {matches}{grown}." if is_as_described else f"Done: {who} the {cluster}.", *corrections]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]
     serving = [host for host, node in plan["nodes"].items() if node["control_plane"]]
     rows = [

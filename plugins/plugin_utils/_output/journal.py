@@ -85,6 +85,7 @@ class Journal:
         self.unreachable: set[str] = set()
         """The hosts that Ansible has dropped; clear_host_errors brings them back."""
         self._refusal: list[str] = []
+        self._printed: set[str] = set()
         self._causes: dict[str, dict[str, Phase]] = {}
         self._hidden: dict[str, Note] = {}
 
@@ -101,6 +102,7 @@ class Journal:
     def refuse(self, text: str) -> None:
         """A task has printed an error; its failure follows."""
         self._refusal.append(text)
+        self._printed.add(text)
 
     @property
     def errors(self) -> list[Note]:
@@ -175,6 +177,7 @@ class Journal:
             text = self._without_quotes(text, outcome)
         self._remember(outcome)
         note = self.note("error", outcome, text)
+        note.is_printed |= text in self._printed
         if text == HIDDEN:
             self._hidden[outcome.host] = note
         return [note]

@@ -387,7 +387,7 @@ def summary(found: Costs) -> str:
         f"Kubernetes API, from {listed(found['clients'])}: {reads}; {writes}.",
         kept if found["writes"] else "No write was acknowledged.",
         f"Writes paused for at most {total['writes_paused']:.2f} s, and watches for {total['watch_stalled']:.2f} s.",
-        "Each API server was drained before it stopped." if total["kept_closed"] and not total["undrained"] else "",
+        "Clients moved off each API server before it stopped." if total["kept_closed"] and not total["undrained"] else "",
         f"Test Service: {service}." if total["service_requests"] else "",
     )
     return " ".join(filter(None, sentences))

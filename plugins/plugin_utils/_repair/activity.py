@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_state
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import if_lost, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._host.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure import TAKEOVER, YES
@@ -69,7 +69,7 @@ def _silent(facts: Facts) -> Iterator[Cause]:
         if any(words in said for words in DISK_ERRORS.values()) or host in _suspended_hosts(facts):
             continue
         machine, reason = facts.hosts[host], explain(said)
-        gone = f"; if the machine is permanently lost, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
+        gone = "".join(f"; {way}" for way in if_lost([host])) if facts.cluster and (machine.node or machine.etcd) else ""
         explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))
         remedy = reason.write + gone + dead_workers.advice(facts, host)
         yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], remedy, rank=Rank.MACHINE, explains=explains)

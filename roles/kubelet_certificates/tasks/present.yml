@@ -1,5 +1,5 @@
 ---
-- name: Present | Create the approver's service account and RBAC rules
+- name: Present | Create the account of the approver of kubelet certificates
   quorum.kubeadm.apply_manifests:
     definitions: "{{ lookup('quorum.kubeadm.manifest_documents', 'access.yml') }}"
     kubeconfig: "{{ kubelet_certificates_kubeconfig }}"
@@ -7,7 +7,7 @@
   run_once: "{{ ansible_play_batch | length > 1 }}"
   register: __kubelet_certificates_account
 
-- name: Present | Install the approver and its systemd unit
+- name: Present | Install the approver of kubelet certificates
   quorum.kubeadm.config_files:
     files: >-
       {{ query('quorum.kubeadm._host_program', role_path ~ '/files/kubelet_certificates.py', __kubelet_certificates_modules) + __kubelet_certificates_files }}

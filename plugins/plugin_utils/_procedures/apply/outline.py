@@ -112,6 +112,18 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
     return Outline([*(["first_site"] if begins_with_site else []), *rolling, "plan_site", "site"], _numbered(state, steps))
 
 
+def affected(state: Mapping[str, Any], plan: Mapping[str, Any], corrected: Sequence[str], settings: Settings) -> list[str]:
+    """The hosts that the steps would change. Where a step cannot be planned yet, they are all that it may visit."""
+    hosts = {*state["joining"], *corrected, *settings.visited}
+    if "upgrade" in state:
+        hosts.update(state["upgrade"]["visited"])
+    if state["new_endpoint"] or ("upgrade" in state["needed"] and "upgrade" not in state):
+        hosts.update(plan["nodes"])
+    if "rotate_encryption_key" in state["needed"]:
+        hosts.update(host for host, node in plan["nodes"].items() if node["control_plane"])
+    return sorted(hosts)
+
+
 def totals(reports: Sequence[Mapping[str, Any]]) -> list[str]:
     """What clients saw in all rolling procedures together. `reports`: the `cost` of procedure_report, for each pass."""
     measured = [one for one in reports if one["clients"]]

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_res
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.outline import Settings, obstacles, outline, totals
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.outline import Settings, affected, obstacles, outline, totals
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.apply.procedure import APPLY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import COMPONENTS, drained, reconfiguration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
@@ -52,7 +52,10 @@ class ActionModule(ControllerAction):
         stops = self._task.check_mode and made.work != ["site"]
         print_lines([] if stops else made.lines)
         warnings = [f"Defaults that need restarts stay as they are, because of {one}" for one in state["settings_refusal"] if not state["joins_first"]]
-        return {"changed": False, "warnings": warnings, "apply": {"work": [] if stops else made.work, "unprinted": made.lines if stops else []}}
+        if not stops:
+            return {"changed": False, "warnings": warnings, "apply": {"work": made.work, "unprinted": []}}
+        hosts = affected(state, plan, [host for one in arguments["corrections"] for host in one["hosts"]], settings)
+        return {"changed": False, "warnings": warnings, "apply": {"work": [], "unprinted": made.lines, "affected": hosts}}
 
 
 class Totals(ControllerAction):

@@ -44,7 +44,9 @@ class ActionModule(plan_action.ActionModule):
         if state.get("stage") == "check_upgrade":
             return cast(Plan, route.upgrade_check(request))
         if request.procedure.name != APPLY.name:
-            return super()._plan(request, task_vars)
+            made = super()._plan(request, task_vars)
+            # A single line only says that no host has to join, which reads as false after an earlier step has joined one.
+            return {**made, "summary": []} if state.get("stage") == "plan_site" and len(made["summary"]) == 1 else made
         plan = route.first_plan(request, self._task.check_mode)
         plan["apply"]["has_changed"] = bool(state.get("new_endpoint"))
         if not plan["initialise"]:

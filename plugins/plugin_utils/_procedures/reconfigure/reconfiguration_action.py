@@ -21,7 +21,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         drift = drift_action.compared(arguments, task_vars)
-        print_lines(by_input.shortened(drift, arguments["plan"]["inputs"], self._task.diff))
+        print_lines(by_input.shortened(drift, arguments["plan"]["inputs"], self._task.diff, running="reconfigure"))
         in_the_way = obstacles(drift)
         if in_the_way:
             return {"failed": True, "msg": "\n".join(in_the_way)}

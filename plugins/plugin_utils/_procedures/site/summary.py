@@ -43,7 +43,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
         (members, verb(members, "joins etcd", "join etcd, one after the other")),
         ([course.primary] if course.initialise else [], first),
         (course.reset, f"{verb(course.reset, 'has', 'have')} an unfinished kubeadm run, which is reset first"),
-        (replacing, f"{verb(replacing, 'takes', 'take')} the place of {verb(replacing, 'a node that is dead', 'nodes that are dead')}"),
+        (replacing, f"{verb(replacing, 'takes', 'take')} the place of {verb(replacing, 'a dead node, which is', 'dead nodes, which are')} removed first"),
         (control_planes, verb(control_planes, "joins as a control plane", "join as control planes, one after the other")),
         (workers, verb(workers, "joins as a worker", "join as workers")),
         *((hosts, text) for text, hosts in left.items()),

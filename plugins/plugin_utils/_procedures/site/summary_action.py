@@ -10,7 +10,9 @@ from typing import Any
 from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import apply_state
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import by_input
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import with_heading
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.cluster_summary import PLAYBOOK, protection_lines, summary
@@ -35,7 +37,8 @@ class ActionModule(ControllerAction):
         # What has left the cluster is compared with nothing.
         differing = [] if plan["closing"] else with_heading(by_input.shortened(drift_action.compared(arguments, task_vars), plan["inputs"], self._task.diff))
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
-        done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
+        joined = plain(apply_state(task_vars["hostvars"]).get("joining", []))
+        done = summary(plan, check_mode, verify_as_this_run_was_started(), not differing, corrections.rows(corrected), joined)
         # Only `site` passes its corrections. What a restore has brought back is for `verify` to tell.
         if arguments["corrections"] is not None and not check_mode and "restore" not in plan["words"]:
             done += protection_lines(plan, in_full=bool(plan["initialise"] or corrected))

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_REPAIR, remove_command, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_APPLY, RUN_REPAIR, if_lost, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._output.text import counted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.status.row import RUN_VERIFY, Row, named
@@ -27,7 +27,7 @@ def _silent(row: Row, facts: Facts) -> None:
     advice = why.write.partition(", or exclude")[0].replace(", correct", ", or correct")
     row.add("attention", f"no answer over SSH from {named(hosts)}", f"{named(alike)} ({why.wrong}): {advice}")
     if members := [host for host in hosts if facts.cluster and (facts.hosts[host].node or facts.hosts[host].etcd)]:
-        row.last_steps.append(f"only for a machine that is permanently lost, run `{remove_command(members if len(members) == 1 else ['HOST'])}`")
+        row.last_steps += if_lost(members if len(members) == 1 else ["HOST"])
 
 
 def nodes(evidence: Evidence, facts: Facts) -> Row:
@@ -43,6 +43,8 @@ def nodes(evidence: Evidence, facts: Facts) -> Row:
     row = Row("Nodes", [f"{len(known) - len(down)} of {len(known)} Ready", f"Kubernetes {version}"])
     row.figures = {"total": len(known), "not_ready": down, "silent": list(facts.silent), "versions": dict(versions)}
     _silent(row, facts)
+    if unnoticed := [host for host in facts.silent if facts.hosts[host].name in known and facts.hosts[host].name not in down]:
+        row.parts.append(f"Kubernetes still counts {named(unnoticed)} as Ready")
     if down:
         row.add("attention", f"not Ready: {named(down)}", risk=f"pods on {named(down)} do not serve, and those with local data cannot move")
     if running := [name for name in down if name not in {facts.hosts[host].name for host in facts.silent}]:

@@ -56,7 +56,7 @@ def backup(evidence: Evidence, _facts: Facts) -> Row:
         return Row("Backup", ["unknown: no control plane can be read"], "unknown")
     copies = sorted(_copies(evidence))
     near, away = (next((copy for copy in copies if copy[2] is wanted), None) for wanted in (False, True))
-    row = Row("Backup", [f"{duration(near[0])} ago on {near[1]}" if near else "no snapshot on the hosts"])
+    row = Row("Backup", [f"snapshot {duration(near[0])} ago on {near[1]}" if near else "no snapshot on the hosts"])
     row.parts.append(f"copy off the control planes: {f'{duration(away[0])} ago, {away[1]}' if away else 'none'}")
     proven = last_proven(evidence)
     row.parts.insert(1, f"last proven: {f'{duration(proven[0])} old' if proven else 'none yet'}")
@@ -66,7 +66,8 @@ def backup(evidence: Evidence, _facts: Facts) -> Row:
         row.add("warning", risk="if etcd's data is lost, the whole cluster is: no backup is known")
     else:
         everything = f"those of the last {duration(away[0])}" if away else "every object is lost: no backup is kept elsewhere"
-        row.risks.append(f"a restore loses the changes of the last {duration(copies[0][0])}; if all control planes are lost, {everything}")
+        worst = "" if away == copies[0] else f"; if all control planes are lost, {everything}"
+        row.risks.append(f"a restore loses the changes of the last {duration(copies[0][0])}{worst}")
     row.add_checks(_snapshots(evidence), "scheduled snapshots have stopped or failed" if near else "")
     row.add_checks(_proofs(evidence), "backups are not proven")
     row.add_checks(_uploads(evidence), "uploads fail or are late" if away else "")

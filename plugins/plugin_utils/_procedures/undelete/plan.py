@@ -189,7 +189,8 @@ class Plan:
         kinds: dict[str, list[str]] = defaultdict(list)
         for kind, _space, name in (text.partition(" ") for text in self._rows["create"]):
             kinds[kind].append(name)
-        created = [f"{kind} {abridged(names, len(names) if in_full else SHOWN)}" for kind, names in sorted(kinds.items())]
+        in_order = sorted(kinds, key=lambda kind: (kind != "Namespace", kind))
+        created = [f"{kind} {abridged(kinds[kind], len(kinds[kind]) if in_full else SHOWN)}" for kind in in_order]
         for row in ROWS:
             yield from (f"  {row:<10} {text}" for text in (created if row == "create" else self._rows[row]))
         if self.unchanged:

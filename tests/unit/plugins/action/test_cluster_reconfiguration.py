@@ -30,7 +30,7 @@ def test_differences_are_printed_and_become_work(monkeypatch: pytest.MonkeyPatch
     assert (result["changed"], result["todo"], result["hosts"]["w1"]["components"]) == (False, ["w1"], ["kubelet"])
     assert result["drained"] == []
     assert printed == [
-        "`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:",
+        "This run applies these changes:",
         "  w1  change kubelet maxPods from 110 to 50",
         "Each node whose kubelet changes starts a test pod, before and after.",
     ]
@@ -45,7 +45,7 @@ def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.Mon
     result = determine(Drift([Difference("/etc/policy.yaml", "cp1", "missing or out of date", "the inventory's", "reconfigure")], {}), monkeypatch)
     assert (result["todo"], result["hosts"]["cp1"]["components"]) == (["cp1"], [])
     assert printed == [
-        "`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:",
+        "This run applies these changes:",
         "  cp1  update /etc/policy.yaml",
     ]
     assert determine(Drift([], {}), monkeypatch)["todo"] == []

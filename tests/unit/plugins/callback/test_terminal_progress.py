@@ -99,6 +99,14 @@ def test_many_changes_are_listed_only_in_check_mode(check_mode, listed, ending):
     assert terminal.lines[-1].endswith(ending)
 
 
+def test_a_verdict_that_was_printed_is_not_repeated_by_the_task_that_fails_for_it(terminal):
+    terminal.printed(Text("It needs attention.", "error"), 1)
+    terminal.ended(Outcome("w1", Task("Report")), 1)
+    terminal.ended(failure("w1", Task("Fail", "ansible.builtin.fail", once=True), "It needs attention."), 1)
+    terminal.finish(2, failed=True)
+    assert terminal.words[1:] == ["It needs attention.", "Failed after 0:02: 1 host, none changed."]
+
+
 def test_the_summary_follows_the_line_of_its_phase(terminal):
     terminal.ended(Outcome("w1", JOIN, changed=True), 1)
     terminal.printed(Text("Done."), 1)

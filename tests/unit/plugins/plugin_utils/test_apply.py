@@ -105,6 +105,13 @@ def test_settings_that_differ_need_reconfigure():
     assert work(existing(), settings=outline.Settings(rows=["cluster_extra_sans  add a"], visited=["cp1"])) == ROLLING[1:]
 
 
+def test_a_check_names_the_hosts_that_would_change():
+    made = first(existing(new=["w3"]))
+    assert outline.affected(made["apply"], made, ["w1"], outline.Settings(visited=["cp2"])) == ["cp2", "w1", "w3"]
+    made = first(existing(OLD))
+    assert outline.affected(made["apply"], made, [], outline.Settings()) == [*CONTROL_PLANES, *WORKERS]
+
+
 def test_the_endpoint_changes_first_and_a_check_ends_with_its_plan():
     moved = {"cluster_endpoint_name": "new.lab.test"}
     state = first(existing(OLD), moved)["apply"]

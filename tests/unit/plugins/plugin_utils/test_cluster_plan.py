@@ -768,7 +768,7 @@ def test_the_summary_says_who_does_what() -> None:
     assert plan(found={**living("w3"), "cp3": node("cp3", state="half_joined", ca_hash=OURS)}, cluster=CLUSTER, proxies=("lb1",))["summary"][:-1] == [
         "Plan: hosts join the cluster kubernetes (Kubernetes 1.37.2), which cp1 serves.",
         "  cp3        has an unfinished kubeadm run, which is reset first",
-        "  w3         takes the place of a node that is dead",
+        "  w3         takes the place of a dead node, which is removed first",
         "  cp3        joins as a control plane",
         "  w3         joins as a worker",
         "  lb1        runs HAProxy",

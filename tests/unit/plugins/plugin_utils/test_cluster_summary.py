@@ -73,7 +73,8 @@ def test_a_cluster_that_had_lost_nodes() -> None:
 
 
 def test_where_no_host_had_to_join_it_is_one_line() -> None:
-    assert summary(plan(), False, COMMAND) == ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory; no host had to join."]
+    assert summary(plan(), False, COMMAND) == ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory."]
+    assert summary(plan(), False, COMMAND, joined=["cp2"]) == ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory, and cp2 has joined it."]
 
 
 def test_a_check_claims_nothing() -> None:

@@ -78,7 +78,7 @@ def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
     }
     status, output, result = run(tmp_path, [{"name": "Finish", "tasks": [{"set_fact": results}, *tasks]}], hosts=["cp1", "cp2"])
     lines = [
-        "Done: the cluster kubernetes (Kubernetes 1.37.2) now matches the inventory; no host had to join.",
+        "Done: the cluster kubernetes (Kubernetes 1.37.2) now matches the inventory.",
         "Corrected:",
         f"  cp1, cp2     {KEEPALIVED}",
         "  the cluster  upgrade the Helm release shop/web",

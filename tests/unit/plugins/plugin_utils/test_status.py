@@ -40,7 +40,7 @@ def test_a_healthy_cluster() -> None:
     verdict, text = status(healthy())
     assert verdict == "fine" and text.endswith("Next: nothing to do.")
     assert "3 of 3 members up; leader cp2; tolerates 1 failure; 3 MiB" in text and "virtual IP 198.18.64.10 on cp1" in text
-    assert "20 minutes ago on cp" in text and "off the control planes: 3 hours ago" in text and "in 299 days" in text
+    assert "snapshot 20 minutes ago on cp" in text and "off the control planes: 3 hours ago" in text and "in 299 days" in text
 
 
 def test_with_a_worker_and_a_control_plane_off_no_reboot_is_advised() -> None:
@@ -51,6 +51,16 @@ def test_with_a_worker_and_a_control_plane_off_no_reboot_is_advised() -> None:
     assert "1. cp3, w2 (port 22: Connection timed out): start the host" in text
     assert "due on cp1" in text and "kubeadm.reboot" not in text
     assert "not checked on cp3, w2" in text and "remove_node" in text.splitlines()[-1]
+    assert "give a new machine its name and run `ansible-playbook quorum.kubeadm.apply`" in text.splitlines()[-2]
+
+
+def test_a_host_that_was_lost_a_moment_ago() -> None:
+    world = healthy()
+    ready = [dict(node) for node in world["cluster"]["nodes"]]
+    world = power_off(world, "w2")
+    assert "still counts" not in status(world)[1]
+    world["cluster"]["nodes"] = ready
+    assert "no answer over SSH from w2; Kubernetes still counts w2 as Ready" in status(world)[1]
 
 
 def test_without_a_quorum_the_hosts_tell_of_etcd_and_backups() -> None:
