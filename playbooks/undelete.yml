@@ -6,7 +6,8 @@
     procedure: undelete
     # Workers have no part in it. The lookup checks the inventory and the command line, and completes Ansible's settings.
     everybody: &without_workers >-
-      {{ groups.control_planes + groups.etcd | default([]) if lookup('quorum.kubeadm._cluster_hosts') and groups.control_planes | default([]) else [] }}
+      {{ groups.control_planes + groups.etcd | default([]) if lookup('quorum.kubeadm._cluster_hosts') and groups.control_planes | default([])
+         else lookup('quorum.kubeadm._cluster_hosts') }}
 
 - name: Undelete
   hosts: *without_workers

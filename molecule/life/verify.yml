@@ -51,7 +51,7 @@
         age: upgraded
         expect:
           - output is search(' [0-9]{3,} reads, (none|[1-8]) failed(, [0-9]+ late)?;')
-          - output is search('Each API server was drained')
+          - output is search('Clients moved off each API server')
           - output is not search('connections were still open')
           - output is not search('were not read back')
           - output is search('; [0-9]{2,} writes, .* No acknowledged write was lost')
@@ -115,7 +115,7 @@
         age: reconfigured
         expect:
           - output is search(' [0-9]{3,} reads, (none|[1-8]) failed(, [0-9]+ late)?;')
-          - output is search('Each API server was drained')
+          - output is search('Clients moved off each API server')
           - output is not search('connections were still open')
           - output is not search('were not read back')
           - output is search('; [0-9]{2,} writes, .* No acknowledged write was lost')

@@ -32,9 +32,9 @@ SITE, USER = "quorum.kubeadm.site", "ansible_user=deploy"
 ALIVE = "ServerAliveInterval=20"
 
 
-def run(directory: Path, inventory: str, configuration: str, environment: dict[str, str], *arguments: str) -> tuple[str, str]:
+def run(directory: Path, inventory: str, configuration: str, environment: dict[str, str], *arguments: str, group: str = "control_planes") -> tuple[str, str]:
     """The first call of ssh, and the output."""
-    files = {"ssh": SSH, "hosts.ini": HOSTS + inventory, "ansible.cfg": configuration, "own.yml": f"- import_playbook: {SITE}"}
+    files = {"ssh": SSH, "hosts.ini": HOSTS.replace("control_planes", group) + inventory, "ansible.cfg": configuration, "own.yml": f"- import_playbook: {SITE}"}
     for name, text in files.items():
         (directory / name).write_text(text + "\n", encoding="utf-8")
     (directory / "ssh").chmod(0o755)
@@ -75,3 +75,8 @@ def test_what_ssh_is_told(
     call, output = run(tmp_path, inventory, configuration, environment, *arguments)
     assert [word for word in (*has, *lacks) if word in call] == has, call
     assert "Could not match supplied host pattern" not in output and "cannot continue" not in output
+
+
+def test_undelete_refuses_an_inventory_without_control_planes(tmp_path: Path) -> None:
+    _call, output = run(tmp_path, "", "", {}, "quorum.kubeadm.undelete", "-e", "undelete=shop", group="workers")
+    assert "there is no control plane in the inventory" in output

@@ -113,15 +113,10 @@ def outline(state: Mapping[str, Any], corrections: Sequence[str], settings: Sett
 
 
 def affected(state: Mapping[str, Any], plan: Mapping[str, Any], corrected: Sequence[str], settings: Settings) -> list[str]:
-    """The hosts that the steps would change. Where a step cannot be planned yet, they are all that it may visit."""
-    hosts = {*state["joining"], *corrected, *settings.visited}
-    if "upgrade" in state:
-        hosts.update(state["upgrade"]["visited"])
-    if state["new_endpoint"] or ("upgrade" in state["needed"] and "upgrade" not in state):
-        hosts.update(plan["nodes"])
-    if "rotate_encryption_key" in state["needed"]:
-        hosts.update(host for host, node in plan["nodes"].items() if node["control_plane"])
-    return sorted(hosts)
+    """The hosts that the steps would change. All count if a step is planned only when it starts."""
+    hosts = {*state["joining"], *corrected, *settings.visited, *state.get("upgrade", {}).get("visited", ())}
+    is_open = state["new_endpoint"] or "rotate_encryption_key" in state["needed"] or ("upgrade" in state["needed"] and "upgrade" not in state)
+    return sorted(hosts if hosts and not is_open else {*hosts, *plan["nodes"], *plan["etcd_hosts"]})
 
 
 def totals(reports: Sequence[Mapping[str, Any]]) -> list[str]:

@@ -108,8 +108,8 @@ def test_settings_that_differ_need_reconfigure():
 def test_a_check_names_the_hosts_that_would_change():
     made = first(existing(new=["w3"]))
     assert outline.affected(made["apply"], made, ["w1"], outline.Settings(visited=["cp2"])) == ["cp2", "w1", "w3"]
-    made = first(existing(OLD))
-    assert outline.affected(made["apply"], made, [], outline.Settings()) == [*CONTROL_PLANES, *WORKERS]
+    for made in (first(existing(OLD)), first(existing(lease="reconfigure"))):
+        assert outline.affected(made["apply"], made, [], outline.Settings()) == [*CONTROL_PLANES, *WORKERS]
 
 
 def test_the_endpoint_changes_first_and_a_check_ends_with_its_plan():
