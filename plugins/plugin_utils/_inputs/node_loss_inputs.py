@@ -47,7 +47,8 @@ class NodeLossInputs:
     pods_use_endpoint: bool = option(
         True,
         "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/node-loss.md`. "
-        "Not set: on for a new cluster with a `vip`, unless its pod network is `cilium` or `none`; an existing cluster keeps what it has.",
+        "Not set: on for a new cluster with a `vip`, unless its pod network is `cilium` or `none`; an existing cluster keeps what it has. "
+        "With your own pod network, it is off if the endpoint is not on nodes.",
         effective=RECONFIGURED,
     )
     orderly_shutdown: bool = option(

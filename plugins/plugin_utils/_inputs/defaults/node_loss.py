@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._addons.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import INCOMPLETE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.heartbeats import GRACE, PERIOD
@@ -101,8 +102,15 @@ def _endpoint_suits(situation: Situation) -> bool:
     return situation.endpoint_type.floating and situation.inputs.pod_network not in ("cilium", "none") and _can_use_endpoint(situation)
 
 
+def _pods_get_answers(situation: Situation) -> bool:
+    """Only nodes are sure to have a route to pods. The pod networks that have a name masquerade what goes elsewhere; the owner's may not."""
+    is_on_nodes = bool(situation.proxies) and all(proxy.node for proxy in situation.proxies)
+    return is_on_nodes or situation.inputs.pod_network in POD_NETWORKS
+
+
 def _can_use_endpoint(situation: Situation) -> bool:
-    return dns_and_api.reconciler(situation.inputs.kubeadm_config) is None and dns_and_api.endpoint(without_secrets(situation.inputs)) is not None
+    has_address = dns_and_api.endpoint(without_secrets(situation.inputs)) is not None
+    return has_address and _pods_get_answers(situation) and dns_and_api.reconciler(situation.inputs.kubeadm_config) is None
 
 
 def _pods_use_endpoint(situation: Situation) -> bool:

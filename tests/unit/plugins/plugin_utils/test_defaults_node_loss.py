@@ -30,6 +30,7 @@ CLUSTER = {**WITHOUT_PROXY, "addons": {**WITHOUT_PROXY["addons"], "kube-proxy": 
 NAMES = ("node_loss_budget", "dns_on_every_node", "pods_use_endpoint", "orderly_shutdown", "kubelet_serving_certificates")
 BALANCED = {"cluster_endpoint_type": "load_balancer"}
 UNNAMED = {"cluster_endpoint_address": ""}
+OWN_NETWORK = {"cluster_pod_network": "manifests", "cluster_pod_network_manifests": ["https://mirror.example.org/network.yaml"]}
 
 
 def chosen(made):
@@ -248,6 +249,33 @@ def test_a_change_to_a_load_balancer_lists_the_api_servers():
     found, cluster = protected()
     made = existing("verify", found, {**cluster, "endpoint": "api.lab.test:6443"}, inputs=BALANCED)
     assert dns_and_api.work(made, cluster, "move_api") == {"api": "endpoint", "addresses": [f"198.18.64.1{number}" for number in "123"], "port": 6443}
+
+
+@pytest.mark.parametrize(
+    ("inputs", "proxies", "expected"),
+    [
+        (OWN_NETWORK, (), True),
+        (OWN_NETWORK, ("w1", "w2"), True),
+        (OWN_NETWORK, ("w1", "lb1"), False),
+        ({**OWN_NETWORK, "cluster_pods_use_endpoint": True}, ("lb1", "lb2"), True),
+        ({}, ("lb1", "lb2"), True),
+    ],
+)
+def test_pods_use_separate_proxies_only_if_their_network_masquerades(inputs, proxies, expected):
+    made = plan(inputs=inputs, proxies=proxies)
+    assert made["inputs"]["pods_use_endpoint"] is expected
+    assert "pods use the endpoint" not in off(made)
+
+
+@pytest.mark.parametrize("procedure", ["change_endpoint", "reconfigure"])
+@pytest.mark.parametrize(("network", "expected"), [(OWN_NETWORK, False), ({}, True)])
+@pytest.mark.parametrize(
+    ("endpoint", "proxies"), [({}, ("lb1", "lb2")), ({"cluster_endpoint_type": "external", "cluster_endpoint_name": "198.18.64.30", **UNNAMED}, ())]
+)
+def test_pods_follow_the_endpoint_off_the_nodes_only_if_their_network_masquerades(procedure, network, expected, endpoint, proxies):
+    found, cluster = protected()
+    made = request(found=found, cluster=cluster, procedure=procedure, inputs=network | endpoint, proxies=proxies)
+    assert with_defaults(look(made, read_inputs(made.variables))).inputs.pods_use_endpoint is expected
 
 
 def test_a_change_to_a_load_balancer_warns_of_the_short_budget():
