@@ -14,7 +14,7 @@ breaking_changes:
     To keep a setting off, write ``false`` for ``cluster_kubelet_serving_certificates``, ``cluster_dns_on_every_node``, ``cluster_orderly_shutdown`` or
     ``cluster_reserve_resources``, and ``0`` for ``cluster_node_loss_budget``, where ``null`` now means the default.
     Removing ``cluster_pods_use_endpoint`` keeps what the cluster has; write ``false`` to turn it off.
-    Keep ``true`` if you have your own pod network, and separate proxies or an ``external`` endpoint.
+    Exception: with your own pod network, and separate proxies or an ``external`` endpoint, ``apply`` turns it off unless it is ``true``.
 minor_changes:
   - >-
     Rolling procedures other than ``remove_node`` drain an API server in your own HAProxy,

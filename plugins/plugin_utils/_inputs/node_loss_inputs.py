@@ -48,7 +48,7 @@ class NodeLossInputs:
         True,
         "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/node-loss.md`. "
         "Not set: on for a new cluster with a `vip`, unless its pod network is `cilium` or `none`; an existing cluster keeps what it has. "
-        "With your own pod network, it is off if the endpoint is not on nodes.",
+        "Exception: with the pod network `manifests` or `none`, it is off if a proxy is not a node or the endpoint is `external`.",
         effective=RECONFIGURED,
     )
     orderly_shutdown: bool = option(

@@ -71,7 +71,7 @@ def draft(facts: Facts) -> Description:
     _note_limits(facts, description)
     discovery.note_hosts(facts, description)
     _share(facts, description)
-    documents.leave_defaults_open(description)
+    documents.leave_defaults_open(facts, description)
     return description
 
 

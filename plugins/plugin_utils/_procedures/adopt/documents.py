@@ -225,7 +225,11 @@ def describe(facts: Facts, description: Description) -> None:
     _marks(facts, description)
 
 
-def leave_defaults_open(description: Description) -> None:
+def leave_defaults_open(facts: Facts, description: Description) -> None:
     """What the cluster merely lacks is no choice of its owner. Without these inputs, every playbook but `reconfigure` keeps it as it is."""
     for name in ("kubelet_serving_certificates", "reserve_resources", "orderly_shutdown", "dns_on_every_node", "pods_use_endpoint"):
         description.shared.pop(name, None)
+    # The default cannot tell that an endpoint elsewhere has a route to pods.
+    is_elsewhere = description.get("endpoint_type") == "external" or description.all_hosts != description.nodes
+    if is_elsewhere and dns_and_api.adopted(facts.cluster)["pods_use_endpoint"]:
+        description.shared["pods_use_endpoint"] = True

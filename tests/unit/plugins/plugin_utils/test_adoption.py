@@ -16,6 +16,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.module_utils._backup.uploads.destination import CREDENTIALS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, node_settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import settings_files as paths
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import OWN_SLICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, structure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._encryption import encryption
@@ -231,12 +232,35 @@ def test_the_settings_of_a_virtual_ip_are_read_back(facts):
     assert description.hosts["cp1"]["statistics_address"] == "127.0.0.1"
 
 
-def test_proxies_of_their_own_have_to_be_named(facts):
+def serve_by_separate_proxies(facts):
     for host, address in (("lb1", "198.18.64.31"), ("lb2", "198.18.64.32")):
         add_host(facts, host, address, "w1")
         facts.found[host].update(state="clean", ca_hash=None, node_name=None, interfaces=[{"name": "eth0", "addresses": [{"address": address, "prefix": 24}]}])
     serve(facts, ["lb2", "lb1"], ["cp1"], {})
     put(facts, "cp1", paths.HEALTH_REPORTER, configured("health_reporter", "api-health.service.j2", health_reporter_address=ADDRESSES["cp1"]))
+
+
+@pytest.mark.parametrize(
+    ("endpoint", "is_written"),
+    [
+        (serve_by_separate_proxies, True),
+        (lambda facts: store(facts, controlPlaneEndpoint=f"{VIP}:16443"), True),
+        (lambda facts: serve(facts, ["cp1"], ["cp1"], {}), False),
+    ],
+    ids=["separate proxies", "external", "on the control planes"],
+)
+def test_pods_that_use_the_endpoint_keep_it(facts, endpoint, is_written):
+    endpoint(facts)
+    assert "pods_use_endpoint" not in drafted(facts).shared
+    store(facts, apiServer={"extraArgs": [{"name": "endpoint-reconciler-type", "value": "none"}]})
+    facts.cluster["dns_and_api"] = {"dns": "", "api": {str(OWN_SLICE): f"{VIP}:16443"}, "pings": {}}
+    description = drafted(facts)
+    assert steps.checked_plan(facts, description, planner)["inputs"]["pods_use_endpoint"]
+    assert ("pods_use_endpoint" in description.shared) == is_written
+
+
+def test_proxies_of_their_own_have_to_be_named(facts):
+    serve_by_separate_proxies(facts)
     assert drafted(facts).groups["proxies"] == ["lb2", "lb1"]
     for host, said in (("lb2", "198.18.64.32: is a proxy beside lb1"), ("lb1", "is served by proxies on hosts of their own")):
         del facts.connections[host], facts.found[host], facts.files[host]
